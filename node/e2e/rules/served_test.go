@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -124,6 +125,23 @@ func TestServedFileThatChangedIsNamedInTheZip(t *testing.T) {
 			t.Errorf("got %d files and the list %q", len(files.File), list)
 		}
 		d.scan()
+	}
+}
+
+func TestServedFileThatGetsAHardLinkIsDownloadedWholeThroughAnotherNode(t *testing.T) {
+	t.Parallel()
+	h, data := newHome(t, 2), testmedia.Noise(1, 12<<20)
+	must(h.mesh.Node(0).Admin().ChangeSettings(t.Context(), map[string]any{"pause_analysis": true}))
+	d := h.serve(1, "a.wav")
+	e2e.WriteOld(t, filepath.Join(d.dir, "take.wav"), data)
+	d.scan()
+	take := must(d.Info(t.Context(), "take.wav"))
+	body := must(d.Open(t.Context(), take.ID, 0)).Body
+	defer body.Close()
+	start := must(io.ReadAll(io.LimitReader(body, 1000)))
+	check(os.Link(filepath.Join(d.dir, "take.wav"), filepath.Join(d.dir, "..", "seeded.wav")))
+	if rest, err := io.ReadAll(body); take.SHA256 != "" || !bytes.Equal(append(start, rest...), data) {
+		t.Errorf("got %d of %d bytes and %v, from a file with the hash %q", len(rest), len(data), err, take.SHA256)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/tools/testmedia"
 )
 
 // played returns the file that a browser plays for an item.
@@ -59,6 +60,22 @@ func TestVersionThatLacksSomethingIsNotPlayed(t *testing.T) {
 	h.put("Films/Boat (1981).es.ac3", e2e.Encode(t, "a.ac3", "-f", "lavfi", "-i", "sine=r=32000:d=120"))
 	if h.played(film) != film {
 		t.Error("the player takes a version without the audio track beside the film")
+	}
+}
+
+func TestVersionWithoutForcedBitmapSubtitlesIsNotPlayed(t *testing.T) {
+	t.Parallel()
+	h, films := newHome(t, 1), map[string]string{}
+	subtitles := nodetest.File(t, "a.sup", testmedia.PGS(160, 120, 8))
+	for _, flag := range []string{"forced", "0"} {
+		films[flag] = h.put("Films/Disc "+flag+".mkv", video(t, "a.mkv", "-i", subtitles, "-c:v", "mpeg4", "-map", "0", "-map", "1", "-c:s", "copy",
+			"-disposition:s", flag, "-default_mode", "passthrough"))
+	}
+	h.idle(h.add(api.NewRule{Folder: new("Films"), Preset: "phone"}))
+	for flag, film := range films {
+		if got := h.played(film); (got == film) != (flag == "forced") {
+			t.Errorf("with the flag %s, the player takes %s for %s", flag, got, film)
+		}
 	}
 }
 

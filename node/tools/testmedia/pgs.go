@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// pgs returns Blu-ray subtitles that show a white bar for one second in every four. As in a real
+// PGS returns Blu-ray subtitles that show a white bar for one second in every four. As in a real
 // film, nobody speaks at first.
-func pgs(width, height int, seconds float64) (file []byte) {
+func PGS(width, height int, seconds float64) (file []byte) {
 	const palette, object, composition, window, end = 0x14, 0x15, 0x16, 0x17, 0x80
 	w, h, x, y := width/2, height/12, width/4, height*5/6
 	words := func(values ...int) (b []byte) {

@@ -98,7 +98,7 @@ func (s Shape) Write(ctx context.Context, path string, seconds float64) error {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), data, 0o600))
 	}
 	if s.subtitles != "" {
-		add("subtitles.sup", pgs(s.Width, s.Height, seconds))
+		add("subtitles.sup", PGS(s.Width, s.Height, seconds))
 		options += fmt.Sprintf(" -map %d -c:s %s -metadata:s:s:0 language=eng", len(s.sounds)+1, s.subtitles)
 	}
 	if s.chapters {
