@@ -34,12 +34,11 @@ type digest struct {
 	Written int64  `json:"written"` // mtime in Unix nanoseconds
 	Changed int64  `json:"changed"` // ctime in Unix nanoseconds; unlike mtime, programs cannot set it
 	SHA256  string `json:"sha256"`
-	Put     string `json:"put,omitempty"`   // SHA-256 of the library's file at this path after the last upload; empty if never uploaded
-	Seen    string `json:"seen,omitempty"`  // Put of the previous version of the file
-	Sent    string `json:"sent,omitempty"`  // SHA-256 of the last version that became a waiting upload
-	Item    string `json:"item,omitempty"`  // ID of the file in the library
-	Noted   int64  `json:"noted,omitempty"` // ctime when Item was noted, even if the file was not hashed
-	Gone    bool   `json:"gone,omitempty"`  // the last run did not see the file
+	Put     string `json:"put,omitempty"`  // SHA-256 of the library's file at this path after the last upload; empty if never uploaded
+	Seen    string `json:"seen,omitempty"` // Put of the previous version of the file
+	Sent    string `json:"sent,omitempty"` // SHA-256 of the last version that became a waiting upload
+	Item    string `json:"item,omitempty"` // ID of the file in the library
+	Gone    bool   `json:"gone,omitempty"` // the last run did not see the file
 }
 
 // saveEvery is how often the cache is saved during a long run.

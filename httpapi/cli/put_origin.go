@@ -20,8 +20,6 @@ type putHistory struct {
 	items map[string]bool     // by ID
 	last  map[string]bool     // the items that the last run found
 	paths map[string][]string // SHA-256 of a library file -> local paths
-
-	changed map[string]int64 // item -> ctime of its local file then, in Unix nanoseconds; 0 if unknown
 }
 
 // history returns what earlier runs found in the folders. It goes by content only if the ID is not in
@@ -29,7 +27,7 @@ type putHistory struct {
 func (d *digestCache) history(folders []string, library *libraryIndex) putHistory {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	h := putHistory{map[string]bool{}, map[string]bool{}, map[string][]string{}, map[string]int64{}}
+	h := putHistory{map[string]bool{}, map[string]bool{}, map[string][]string{}}
 	for _, dir := range folders {
 		prefix := strings.TrimSuffix(cacheKey(dir), string(filepath.Separator)) + string(filepath.Separator)
 		for at, known := range d.all {
@@ -37,7 +35,6 @@ func (d *digestCache) history(folders []string, library *libraryIndex) putHistor
 			case !strings.HasPrefix(strings.TrimPrefix(at, `"`), prefix):
 			case library.ids[known.Item]:
 				h.items[known.Item], h.last[known.Item] = true, h.last[known.Item] || !known.Gone
-				h.changed[known.Item] = max(h.changed[known.Item], known.Noted)
 			default:
 				h.paths[known.Put] = append(h.paths[known.Put], at)
 			}
@@ -54,21 +51,14 @@ func (h putHistory) had(m api.PlacedFile) bool {
 	})
 }
 
-// wasTouched reports whether a local file is known to have another change time than the one that became m.
-func (h putHistory) wasTouched(m api.PlacedFile, f localFile) bool {
-	now, sure := statFile(f.path)
-	return sure && h.changed[m.ID] != 0 && h.changed[m.ID] != now.Changed
-}
-
 // noteItem records the item of a local file, even if its hash is not cached.
 func (d *digestCache) noteItem(r result) {
-	now, _ := statFile(r.Path)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	at := cacheKey(r.Path)
 	d.used[at] = true
-	if known := d.all[at]; r.ID != "" && (known.Item != r.ID || known.Gone || known.Noted != now.Changed) {
-		known.Item, known.Gone, known.Noted = r.ID, false, now.Changed
+	if known := d.all[at]; r.ID != "" && (known.Item != r.ID || known.Gone) {
+		known.Item, known.Gone = r.ID, false
 		d.all[at], d.changed = known, true
 	}
 }

@@ -7,6 +7,9 @@ type Extra struct {
 	Text bool   // Data is a text, which another container may have as a tag
 }
 
+// InterlacingExtra is the name of the extras by which a container says that its video is interlaced, and in which order.
+const InterlacingExtra = "interlacing"
+
 // Limits for listing the extras of a file.
 const (
 	MaxExtraBytes = 64 << 10 // of one that is read

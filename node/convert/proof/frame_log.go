@@ -12,6 +12,8 @@ type frameLog struct {
 	in, out frames
 	scores  []float64
 	damaged bool   // a decoder has logged an error
+	late    bool   // the original has a track that its start does not show
+	tag     string // the name of one that a frame of the original has
 	partial []byte // line without its end
 }
 
@@ -24,6 +26,7 @@ type frames struct {
 }
 
 const (
+	leadIn      = 16 // frames
 	progressive = 'P'
 	changing    = "changing" // the value of a trait that is not the same in all frames
 
@@ -38,9 +41,14 @@ var (
 	sideText   = regexp.MustCompile(`^side data - ([^:(]{1,80})`)
 	scoreLine  = regexp.MustCompile(`^\[Parsed_metadata_\d+ @ \w+\] \[info\] lavfi\.ssim\.All=(-?\d\.\d+)`)
 	errorLine  = regexp.MustCompile(`^(\[[^\]]+\] )*\[(error|fatal)\] `)
+	tagLine    = regexp.MustCompile(`^\[(?:metadata@)?tags @ \w+\] \[info\] ([^=]{1,80})=`)
+	lateLine   = regexp.MustCompile(`New \w+ stream .*at pos:`)
+	// leadInLine matches the errors for frames that refer to others before the start of a recording, which no player can show.
+	leadInLine = regexp.MustCompile(`Invalid frame dimensions|mmco: unref|non-existing [PS]PS|PPS id out of range|decode_slice_header|no frame!|` +
+		`co located POCs|[Rr]eference picture|Could not find ref|Error while decoding stream|Error submitting packet`)
 
 	// encodersOwn matches the side data that describes only how the frames were encoded. Rotation is applied to them.
-	encodersOwn = regexp.MustCompile(`(?i)user data unregistered|pan.?scan|gop timecode|display.?matrix|^afd|active format`)
+	encodersOwn = regexp.MustCompile(`(?i)user data unregistered|pan.?scan|gop timecode|display.?matrix|^(afd|active format).*value of 8\b`)
 	// encodersUUID matches the marks of the user data in which x264, x265 and VideoToolbox name themselves.
 	encodersUUID = regexp.MustCompile(`^(dc45e9bd|2ca2de09|47564adc|b9edb930)-`)
 )
@@ -59,6 +67,7 @@ func (l *frameLog) Write(p []byte) (int, error) {
 }
 
 func (l *frameLog) read(line string) {
+	l.late = l.late || strings.Contains(line, "New ") && lateLine.MatchString(line)
 	if m := infoLine.FindStringSubmatch(line); m != nil && m[1] == "original" {
 		l.in.read(m[2])
 	} else if m != nil {
@@ -66,8 +75,10 @@ func (l *frameLog) read(line string) {
 	} else if m := scoreLine.FindStringSubmatch(line); m != nil {
 		score, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
 		l.scores = append(l.scores, score)
+	} else if m := tagLine.FindStringSubmatch(line); m != nil && m[1] != "timecode" {
+		l.tag = m[1]
 	} else if errorLine.MatchString(line) && !strings.Contains(line, "not on whitelist") {
-		l.damaged = true
+		l.damaged = l.damaged || len(l.in.times) >= leadIn || !leadInLine.MatchString(line)
 	}
 }
 
@@ -83,7 +94,7 @@ func (f *frames) read(text string) {
 		f.note(m[1:], "colour matrix", "colour gamut", "transfer curve")
 	} else if _, uuid, ok := strings.Cut(text, "UUID="); ok && !encodersUUID.MatchString(uuid) {
 		f.sideData["of the camera "+uuid[:min(len(uuid), 8)]] = true
-	} else if m := sideText.FindStringSubmatch(text); m != nil && !encodersOwn.MatchString(m[1]) {
+	} else if m := sideText.FindStringSubmatch(text); m != nil && !encodersOwn.MatchString(text[len("side data - "):]) {
 		f.sideData[strings.TrimSpace(m[1])] = true
 	}
 }

@@ -92,6 +92,9 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if film, _ := c.original.Info.Video(); film.Codec == "mpeg2video" { // its frames are marked reliably, and DVDs flag all films
+		in = slices.DeleteFunc(in, func(x media.Extra) bool { return x.Name == media.InterlacingExtra })
+	}
 	if c.camera != nil {
 		attached, err := c.extrasOf(ctx, *c.camera)
 		if err != nil {

@@ -31,6 +31,10 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 		return differs("its frame size changes, or the result has another")
 	case err != nil:
 		return err
+	case log.late:
+		return differs("it has a track that begins too late for FFmpeg to convert it")
+	case log.tag != "":
+		return differs("the result lacks the tag %s of its frames", quoted(log.tag))
 	case log.damaged:
 		return differs("its video has errors, which other players may hide better")
 	}
@@ -62,7 +66,7 @@ func (c *comparison) pictureArgs(video pair) []string {
 	if source.Color.Range == "pc" || strings.HasPrefix(source.PixFmt, "yuvj") {
 		back = "scale=out_range=pc"
 	}
-	graph := fmt.Sprintf("[0:%d]"+logged+",%s[in];[1:%d]"+logged+",%s,%s[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]",
+	graph := fmt.Sprintf("[0:%d]metadata@tags=print,"+logged+",%s[in];[1:%d]"+logged+",%s,%s[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]",
 		video.in.Index, "original", numbered, video.out.Index, "result", back, numbered)
 	threads := strconv.Itoa(min(c.original.Threads, ffmpeg.MaxDecoderThreads))
 	args := append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), "-copyts", "-filter_complex_threads", threads)

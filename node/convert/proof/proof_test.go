@@ -56,6 +56,21 @@ func TestQualityIsThatOfTheWorstSecond(t *testing.T) {
 	}
 }
 
+func TestProofReadsTheLogForWhatFramesDoNotShow(t *testing.T) {
+	const frame = "[showinfo@original @ 0x1] [info] n: 0 pts: 0 pts_time:0 fmt:yuv420p sar:1/1 s:2x2 i:P iskey:1\n"
+	const cut, side = "[h264 @ 0x1] [error] mmco: unref short failure\n", "[showinfo@original @ 0x1] [info]   side data - afd: value of "
+	for text, want := range map[string]bool{
+		cut: false, strings.Repeat(frame, leadIn) + cut: true, "[h264 @ 0x1] [error] error while decoding MB 1 1\n": true,
+		"[metadata@tags @ 0x1] [info] Make=Canon\n": true, "[metadata@tags @ 0x1] [info] timecode=01:00:00:00\n": false,
+		side + "8\n": false, side + "9\n": true,
+	} {
+		var l frameLog
+		if fmt.Fprint(&l, text); (l.damaged || l.tag != "" || len(l.in.sideData) > 0) != want {
+			t.Errorf("got %+v for %q, want a finding: %v", l, text, want)
+		}
+	}
+}
+
 func FuzzFrameLog(f *testing.F) {
 	const frame = " @ 0x1] [info] n: 0 pts: 0 pts_time:0 fmt:yuv420p sar:1/1 s:2x2 i:P iskey:1\n"
 	f.Add("[showinfo@original"+frame+"[showinfo@result"+frame+"[Parsed_metadata_2 @ 0x1] [info] lavfi.ssim.All=0.5\n", uint(40))

@@ -62,11 +62,16 @@ func factsOf(t *testing.T, file string) (facts []string) {
 		}
 	}
 	frames := slices.DeleteFunc(found.Frames, func(f map[string]any) bool { return f["media_type"] != "video" })
-	at := func(n int) float64 {
-		return must(strconv.ParseFloat(frames[n]["best_effort_timestamp_time"].(string), 64))
+	var times []float64
+	for n, f := range frames {
+		if stamp, ok := f["best_effort_timestamp_time"].(string); ok {
+			times = append(times, must(strconv.ParseFloat(stamp, 64)))
+		} else { // a program stream has a time for each packet, which may hold several frames
+			times = append(times, times[n-1]+0.1)
+		}
 	}
 	for n, f := range frames {
-		add(n, len(frames), math.Round(50*(at(n)-at(0))), f["width"], f["height"], f["pix_fmt"],
+		add(n, len(frames), math.Round(50*(times[n]-times[0])), f["width"], f["height"], f["pix_fmt"],
 			f["sample_aspect_ratio"], f["interlaced_frame"], f["top_field_first"])
 	}
 	return facts
@@ -75,7 +80,7 @@ func factsOf(t *testing.T, file string) (facts []string) {
 // foreignBlocks walks through the top of a container, and returns what is no part of its usual structure.
 func foreignBlocks(data []byte) (all [][]byte) {
 	add := func(kind []byte, size uint32) {
-		if !strings.Contains("ftyp moov mdat free wide fmt  data LIST bext", string(kind)) {
+		if !strings.Contains("ftyp moov mdat free wide fmt  data LIST bext JUNK idx1", string(kind)) {
 			all = append(all, data[8:size])
 		}
 		data = data[size:]

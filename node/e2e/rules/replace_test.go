@@ -58,6 +58,7 @@ type recording struct {
 	ending, filter string
 	inputs, args   string
 	grows          bool
+	flagged        bool   // a Matroska file calls its progressive video interlaced, as mkvmerge does for DVDs
 	data           string // format of the data track that the subtitles of an MP4 become
 	trailer        []byte
 }
@@ -83,6 +84,9 @@ func (r recording) make(t *testing.T) []byte {
 		"CHAPTERS", nodetest.File(t, "a.txt", []byte(";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/10\nSTART=0\nEND=30\ntitle=Opening\n")))
 	args := source + "-f lavfi -i sine=d=3:r=48000 " + r.inputs + " -map 0" + codec + r.args
 	film := e2e.Encode(t, "a."+r.ending, strings.Fields(files.Replace(args))...)
+	if r.flagged {
+		film = bytes.Replace(film, []byte("\x9a\x81\x02"), []byte("\x9a\x81\x01"), 1)
+	}
 	if r.data != "" {
 		film = mediatest.WithDataTrack(film, r.data)
 	}
@@ -138,6 +142,8 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 		"Live Photo":  {recording{ending: "mov", args: "-metadata com.apple.quicktime.content.identifier=1 -movflags use_metadata_tags"}, "Live Photo"},
 		"action":      {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "gpmd"}, "data track"},
 		"gyroscope":   {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "camm"}, "data track"},
+		"late track":  {recording{ending: "mpg", inputs: "-itsoffset 14 -f lavfi -i sine=d=1", args: "-vf tpad=stop=400:stop_mode=clone -map 1 -map 2"}, "too late"},
+		"film DVD":    {recording{ending: "mkv", args: "-c:v mpeg2video -q:v 1 -vf fps=25", flagged: true}, ""},
 		"early audio": {recording{ending: "m2ts", filter: ",setpts=PTS+2", args: "-fps_mode passthrough -map 1 -c:a ac3"}, ""},
 		"camcorder":   {recording{ending: "m2ts", filter: ",setfield=tff,setsar=4/3", args: "-flags +ildct -map 1 -c:a ac3" + camera}, ""},
 		"progressive": {recording{ending: "m2ts", args: camera}, ""},
@@ -163,14 +169,18 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 
 func randomRecording(r *rand.Rand) recording {
 	sometimes := func(choices ...string) string { return pick(r, append(choices, make([]string, len(choices))...)) }
-	made := recording{ending: pick(r, []string{"mkv", "mkv", "mp4", "mov", "ts"}), inputs: "-i SUBTITLES " + sometimes("-i CHAPTERS"), grows: r.IntN(8) == 0}
+	made := recording{ending: pick(r, []string{"mkv", "mkv", "mp4", "mov", "ts", "avi", "mpg"}), inputs: "-i SUBTITLES " + sometimes("-i CHAPTERS"), grows: r.IntN(8) == 0}
 	made.filter = sometimes(",setfield=tff", ",setfield=bff", ",select='not(between(n,9,14))'") +
 		sometimes(grain, ",format=yuv422p", ",format=yuv420p10le", ",setsar=4/3")
 	if strings.Contains(made.filter, "setfield") {
 		made.args = "-flags:v +ildct"
 	}
+	codecs := []string{"aac", "ac3", "eac3"}
+	if made.ending == "avi" || made.ending == "mpg" {
+		codecs, made.inputs = codecs[1:2], "-i SUBTITLES"
+	}
 	for n := range r.IntN(4) {
-		made.args += fmt.Sprintf(" -map 1 -c:a:%d %s -ac:a:%[1]d %[3]d", n, pick(r, []string{"aac", "ac3", "eac3"}), pick(r, []int{1, 2, 6})) +
+		made.args += fmt.Sprintf(" -map 1 -c:a:%d %s -ac:a:%[1]d %[3]d", n, pick(r, codecs), pick(r, []int{1, 2, 6})) +
 			sometimes(fmt.Sprintf(" -metadata:s:a:%d language=spa", n), fmt.Sprintf(" -metadata:s:a:%d title=Harbour-track", n))
 	}
 	made.args += sometimes(" -metadata title=Harbour-title", " -metadata scene=Harbour-scene", " -metadata creation_time=2001-02-03T04:05:06Z")
@@ -191,7 +201,7 @@ func randomRecording(r *rand.Rand) recording {
 func TestReplacingLosesNothingOfRandomFiles(t *testing.T) {
 	t.Parallel()
 	h := newHome(t, 1)
-	for n := range 24 {
+	for n := range 32 {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			if n > 2 {
 				suite.Long(t)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"malla/node/media"
 	"malla/node/media/internal/binio"
 	"malla/node/media/internal/demux"
 )
@@ -97,13 +98,15 @@ func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 	switch {
 	case id == idInterlaced || id == idFieldOrder:
 		if value := binio.Uint(start); value != 0 && value != 2 { // which mean progressive or undetermined
-			x.Flag(name)
+			x.Flag(media.InterlacingExtra)
 		}
 	case slices.Contains(textElements, id):
 		x.Text(name, from, to)
 	case slices.Contains(enabledFlags, id) && binio.Uint(start) == 0:
 		x.Unread("disabled " + parent)
 	case slices.Contains(enabledFlags, id), id == idFullLanguage && !strings.Contains(string(start), "-"):
+	case id == idFullLanguage:
+		x.Bytes("regional language of a track", from, to)
 	default:
 		x.Bytes(name, from, to)
 	}

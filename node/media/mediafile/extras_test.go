@@ -19,11 +19,14 @@ var filesWithExtras = []struct {
 	{media.Matroska, "\x18\x53\x80\x67\xff\x10\x43\xa7\x70\x86\x45\xb9\x80\x45\xb9\x80", "second EditionEntry"},
 	{media.Matroska, "\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x88\xae\x86\xe0\x84\x54\xaa\x81\x08", "Video/54AA"},
 	{media.MOV, "\x00\x00\x00\x0bfreeGPS", "free"},
-	{media.Matroska, "\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x87\xae\x85\xe0\x83\x9d\x81\x01", "Video/9D"},
+	{media.Matroska, "\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x87\xae\x85\xe0\x83\x9d\x81\x01", media.InterlacingExtra},
 	{media.Matroska, "\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x8b\xae\x89\xe0\x87\x55\xb0\x84\x55\xbc\x81\x08", "Colour/55BC"},
 	{media.MOV, "\x00\x01\x00\x09free" + strings.Repeat("\x00", 1<<16) + "x", "free"},
 	{media.MOV, videoWith("\x00\x00\x00\x28clap" + aperture(60)), "moov/trak/mdia/minf/stbl/stsd/clap"},
 	{media.MOV, videoWith("\x00\x00\x00\x28clap"+aperture(64)) + "\x00\x00\x00\x0afree00x", "trailer"},
+	{media.AVI, "RIFF....AVI JUNK\x0a\x00\x00\x00VirtualDubJUNK\x04\x00\x00\x00PENT", "JUNK"},
+	{media.MOV, mp4Box("moov", mp4Box("trak", editAt("\x01\x00")+editAt("\x00\x80"))), "playback speed"},
+	{media.MOV, strings.NewReplacer("vide", "sbtl", "avc1"+strings.Repeat("\x00", 9), "tx3g12345678\xc0").Replace(videoWith("")), "forced subtitles"},
 	{media.FLV, "FLV", "flv"},
 }
 
@@ -36,6 +39,10 @@ func videoWith(boxes string) string {
 	zeros := func(n int) string { return strings.Repeat("\x00", n) }
 	entry := mp4Box("avc1", zeros(24)+"\x00\x40\x00\x30"+zeros(50)+boxes)
 	return mp4Box("moov", mp4Box("trak", mp4Box("mdia", mp4Box("hdlr", zeros(8)+"vide")+mp4Box("minf", mp4Box("stbl", mp4Box("stsd", zeros(8)+entry))))))
+}
+
+func editAt(rate string) string {
+	return mp4Box("edts", mp4Box("elst", "\x00\x00\x00\x00\x00\x00\x00\x01long....\x00"+rate+"\x00"))
 }
 
 func aperture(width uint32) string {

@@ -1,7 +1,6 @@
 package mp4
 
 import (
-	"bytes"
 	"path"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ var structure = map[string]string{
 	"":     "ftyp styp moov mdat moof mfra sidx",
 	"moov": "mvhd iods trak mvex udta meta",
 	"trak": "tkhd tapt edts tref mdia udta meta",
+	"edts": "elst",
 	"mdia": "mdhd hdlr minf",
 	"minf": "vmhd smhd nmhd gmhd sthd hdlr dinf stbl",
 	"stbl": "stts ctts cslg stss stps sdtp stsc stsz stz2 stco co64 sgpd sbgp",
@@ -52,31 +52,25 @@ func (w extraWalker) each(where string, a box, visit func(name string, b box)) {
 			return
 		case !isPadding(b.kind):
 			visit(path.Join(where, b.kind), b)
-		case !isBlank(w.File, b): // dashcams store their route there
-			w.Unread(path.Join(where, b.kind))
+		case !isLeftover(w.File, b):
+			w.Padding(path.Join(where, b.kind), b.from, b.to)
 		}
 		at = b.to
 	}
 }
 
-// isBlank reports whether padding repeats one byte, or has only the name of GPAC, or the defaults of the fragments in which
-// an iPhone has recorded.
-func isBlank(r *binio.Reader, a box) bool {
+// isLeftover reports whether padding has only the name of GPAC, or the defaults of the fragments in which an iPhone has recorded.
+func isLeftover(r *binio.Reader, a box) bool {
 	const longestName = 128
-	if string(r.Read(a.from, 8)) == "IsoMedia" && a.to-a.from <= longestName {
-		return true
-	}
-	if all, ok := boxesIn(r, a.from, a.to); ok && !slices.ContainsFunc(all, func(b box) bool { return b.kind != "trex" && b.kind != "mehd" }) {
-		return true
-	}
-	filler := r.Read(a.from, 1)
-	for at := a.from; at < a.to; at += binio.PageSize {
-		n := int(min(binio.PageSize, a.to-at))
-		if bytes.Count(r.Read(at, n), filler) != n {
-			return false
-		}
-	}
-	return true
+	all, ok := boxesIn(r, a.from, a.to)
+	return string(r.Read(a.from, 8)) == "IsoMedia" && a.to-a.from <= longestName ||
+		ok && !slices.ContainsFunc(all, func(b box) bool { return b.kind != "trex" && b.kind != "mehd" })
+}
+
+// changesSpeed reports whether an edit list plays a part at another rate, which FFmpeg ignores.
+func changesSpeed(r *binio.Reader, list box) bool {
+	columns := 3 + 2*int(min(1, fieldAt(r, list, 0)>>24))
+	return !eachRow(r, list, 8, columns, func(row []byte) bool { return binio.Uint(row[4*columns-4:][:4]) == 1<<16 })
 }
 
 func (w extraWalker) enter(where string, a box) {
@@ -89,6 +83,8 @@ func (w extraWalker) enter(where string, a box) {
 	known := strings.Fields(structure[a.kind])
 	w.each(where, a, func(name string, b box) {
 		switch {
+		case b.kind == "elst" && changesSpeed(w.File, b):
+			w.Unread("playback speed")
 		case slices.Contains(known, b.kind) && structure[b.kind] != "":
 			w.enter(name, b)
 		case slices.Contains(known, b.kind), idleBoxes[b.kind] != "" && string(content(w.File, b)) == idleBoxes[b.kind]:
@@ -112,6 +108,8 @@ func (w extraWalker) entry(name string, b box) {
 	switch {
 	case isCameraHandler(w.handler):
 		w.Bytes(name, b.from, b.to)
+	case b.kind == "tx3g" && fieldAt(w.File, b, 8)>>30 != 0:
+		w.Unread("forced subtitles")
 	case w.handler == "vide":
 		w.enter(path.Dir(name), box{sampleEntry, b.from + videoEntrySize, b.to})
 	case w.handler == "soun":

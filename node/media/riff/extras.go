@@ -1,6 +1,7 @@
 package riff
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,7 +11,13 @@ import (
 )
 
 // structure lists the chunks and lists that are no extras.
-var structure = strings.Fields("fmt fact data JUNK junk PAD FLLR PEAK COMM SSND FVER avih strh strf indx vprp odml movi idx1")
+var structure = strings.Fields("fmt fact data PEAK COMM SSND FVER avih strh strf indx vprp odml movi idx1")
+
+var (
+	padding = strings.Fields("JUNK junk PAD FLLR")
+	// leftover matches the start of padding in which a muxer has reserved room for an index, or has named itself.
+	leftover = regexp.MustCompile(`(?is)^(\x04\x00\x00\x00.{4}\d\d\w\w|odmldmlh|.*(virtualdub|nandub|mplayer|avi-mux|avidemux))`)
+)
 
 // AddExtras walks through all chunks of a WAV, AIFF or AVI file.
 func AddExtras(x *demux.Extras, c media.Container) {
@@ -53,6 +60,10 @@ func (w extraWalker) chunk(list, kind string, from, to int64) {
 	}
 	switch {
 	case slices.Contains(structure, kind):
+	case slices.Contains(padding, kind):
+		if !leftover.Match(w.File.Read(from, int(min(to-from, 64)))) {
+			w.Padding(kind, from, to)
+		}
 	case list == "" && (kind == "hdrl" || kind == "INFO" || kind == "AVIX"), list == "hdrl" && kind == "strl":
 		w.enter(kind, from, to)
 	case list == "INFO", slices.Contains([]string{"strn", "NAME", "AUTH", "ANNO", "(c)"}, kind):

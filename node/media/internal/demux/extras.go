@@ -1,6 +1,7 @@
 package demux
 
 import (
+	"bytes"
 	"strings"
 
 	"malla/node/media"
@@ -32,6 +33,17 @@ func (x *Extras) Flag(name string) { x.add(media.Extra{Name: name, Data: "set"})
 func (x *Extras) Bytes(name string, from, to int64) {
 	if data, ok := x.read(name, from, to); ok {
 		x.add(media.Extra{Name: name, Data: data})
+	}
+}
+
+// Padding adds an extra unless the bytes between two offsets are all the same. Some cameras store their data there.
+func (x *Extras) Padding(name string, from, to int64) {
+	filler := x.File.Read(from, 1)
+	for at := from; at < to; at += binio.PageSize {
+		if n := int(min(binio.PageSize, to-at)); bytes.Count(x.File.Read(at, n), filler) != n {
+			x.Unread(name)
+			return
+		}
 	}
 }
 
