@@ -39,6 +39,8 @@ type digest struct {
 	Sent    string `json:"sent,omitempty"` // SHA-256 of the last version that became a waiting upload
 	Item    string `json:"item,omitempty"` // ID of the file in the library
 	Gone    bool   `json:"gone,omitempty"` // the last run did not see the file
+
+	Folder uint64 `json:"folder,omitempty"` // the only field of a folder: see [localFolder]
 }
 
 // saveEvery is how often the cache is saved during a long run.

@@ -143,7 +143,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	}
 	for _, path := range c.Paths {
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
-			p.tops = append(p.tops, pathKey(libraryFolder(path, c.As)))
+			p.roots, p.tops = append(p.roots, path), append(p.tops, pathKey(libraryFolder(path, c.As)))
 		}
 	}
 	if c.Follow && len(p.tops) == 0 {
@@ -233,6 +233,7 @@ type uploader struct {
 	localPaths   map[string]bool // library paths of the files in the local folders
 	unread       unread
 	tops         []string // library paths of those folders
+	roots        []string // their local paths
 	uploads      *uploads
 	digests      *digestCache
 	replace      bool                         // replace different files of the same name

@@ -80,14 +80,20 @@ func TestPutTakesARuleAlongWithItsFolderOnly(t *testing.T) {
 	for _, step := range []struct {
 		change     func()
 		rule, song string
+		paused     bool
 	}{
-		{func() { move("Drafts", "Demos") }, "Music/Demos", "Music/Demos"},
-		{func() { move("Demos", "Old"); add("Demos/a.wav", 400) }, "Music/Old", "Music/Old"},
-		{func() { add("Best/b.wav", 500); move("Old/a.wav", "Best/a.wav") }, "Music/Old", "Music/Best"},
+		{func() { move("Drafts", "Demos") }, "Music/Demos", "Music/Demos", false},
+		{func() { move("Demos", "Old"); add("Demos/a.wav", 400) }, "Music/Old", "Music/Old", false},
+		{func() { add("Best/b.wav", 500); move("Old/a.wav", "Best/a.wav") }, "Music/Old", "Music/Best", false},
+		{func() { move("Best", "Old/Trip") }, "Music/Old", "Music/Old/Trip", false},
+		{func() { add("Masters/c.wav", 600); move("Old/Trip", "Masters/Trip") }, "Music/Old", "Music/Masters/Trip", false},
+		{func() { move("Masters/Trip", "Old/Trip") }, "Music/Old", "Music/Old/Trip", false},
+		{func() { move("Old", "t"); move("Masters", "Old"); move("t", "Masters") }, "Music/Old", "Music/Masters/Trip", true},
 	} {
 		step.change()
 		out := s.ok("put", top, "--follow", "--json")
-		if rules := s.ok("rules"); !strings.Contains(rules, step.rule) || !strings.Contains(out, step.song+"/a.flac") {
+		if rules := s.ok("rules"); !strings.Contains(rules, step.rule) || !strings.Contains(out, step.song+"/a.flac") ||
+			strings.Contains(rules, "paused") != step.paused {
 			t.Errorf("got the rules %q after %s, want one for %s and the song in %s", rules, out, step.rule, step.song)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"malla/blobs/inplace"
 	"malla/cluster/state"
+	"malla/node/filefilter"
 )
 
 // followRuleFolders renames the folders of rules in the library if they were renamed on disk. Otherwise their files would move one
@@ -32,16 +33,45 @@ func (l *scan) followRuleFolders(ctx context.Context, todo []*candidate) error {
 		}
 		_, err := l.cfg.Proposer.Propose(ctx, state.MoveFolder{Owner: l.source.Owner, ID: ruled[dir], Path: path.Join(l.source.As, to)})
 		if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrInvalid) || errors.Is(err, state.ErrNotFound) {
-			l.log.Info("a rule cannot follow its renamed folder", "err", err)
-		} else if err != nil {
+			l.log.Warn("a rule cannot follow its renamed folder, so it is paused", "err", err)
+			err = l.pauseRules(ctx, ruled[dir])
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+func (l *scan) pauseRules(ctx context.Context, folder state.FolderID) error {
+	for r := range l.view.RulesOf(l.source.Owner) {
+		if r.Folder != folder || r.Paused || r.Removed {
+			continue
+		}
+		_, err := l.cfg.Proposer.Propose(ctx, state.ChangeRule{ID: r.ID, Owner: r.Owner, Paused: new(true), At: l.cfg.Now().UTC()})
+		if err != nil && !errors.Is(err, state.ErrNotFound) {
+			return err
+		}
+	}
+	return nil
+}
+
+// noteFolderIDs remembers which folders this scan has seen at their paths.
+func (l *scan) noteFolderIDs() {
+	if l.folderIDs == nil {
+		l.folderIDs = map[string]uint64{}
+	}
+	maps.DeleteFunc(l.folderIDs, func(dir string, _ uint64) bool { return !l.dirs[dir] })
+	for dir := range l.dirs {
+		if _, known := l.folderIDs[dir]; !known || l.part.has(dir) {
+			l.folderIDs[dir] = filefilter.FolderID(l.at(dir))
+		}
+	}
+}
+
 // renamedTo returns the new path of a folder, or "". Most of its files must be there, with their names, sizes and times. If the old
-// path exists, they must also have their change times, which moving a single file would have set.
+// path exists, they must also have their change times, which moving a single file would have set. And it must be the
+// same folder as at the last scan, if there was one.
 func (l *scan) renamedTo(dir string, todo []*candidate) string {
 	_, err := os.Lstat(l.at(dir))
 	vanished := errors.Is(err, fs.ErrNotExist)
@@ -65,7 +95,7 @@ func (l *scan) renamedTo(dir string, todo []*candidate) string {
 		}
 	}
 	for _, to := range slices.Sorted(maps.Keys(found)) {
-		if 2*found[to] > files {
+		if was := l.folderIDs[dir]; 2*found[to] > files && (was == 0 || was == filefilter.FolderID(l.at(to))) {
 			return to
 		}
 	}

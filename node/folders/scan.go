@@ -37,6 +37,8 @@ type scanner struct {
 	retry   map[string]bool // folders to rescan soon, for example because a file may still be being written
 	written map[string]bool // files that were just closed after writing
 	refused []refusal
+
+	folderIDs map[string]uint64 // see [filefilter.FolderID]
 }
 
 func (r *scanner) at(in string) string { return filepath.Join(r.source.Dir, filepath.FromSlash(in)) }
@@ -127,6 +129,7 @@ func (r *scanner) scan(ctx context.Context, p part) (next time.Duration, err err
 	if err := l.importFiles(ctx); err != nil {
 		return l.next, err
 	}
+	l.noteFolderIDs()
 	for in := range r.cache.Files {
 		if _, there := l.files[in]; !there && !l.hidden(in) {
 			r.forget(in)

@@ -63,6 +63,24 @@ func TestRuleFollowsARenameOnDisk(t *testing.T) {
 	}
 }
 
+func TestRuleStaysWhenASubfolderLeavesAndRestsWhenNamesAreSwapped(t *testing.T) {
+	t.Parallel()
+	d := newHome(t, 1).serve(0, "Inbox/Trip/a.wav")
+	rule := d.add(api.NewRule{Folder: new("Nas/Inbox"), Preset: "car"})
+	e2e.WriteOld(t, filepath.Join(d.dir, "Masters/b.wav"), song(1))
+	d.rename("Inbox/Trip", "Masters/Trip")
+	e2e.WriteOld(t, filepath.Join(d.dir, "Inbox/c.wav"), song(2))
+	d.scan()
+	if r := d.idle(rule); *r.Folder != "Nas/Inbox" || r.Status == api.RulePaused {
+		t.Fatalf("got the folder %s and the status %s", *r.Folder, r.Status)
+	}
+	check(d.MakeFolder(t.Context(), "Nas/Taken"))
+	d.rename("Inbox", "Taken")
+	d.rename("Masters", "Inbox")
+	d.scan()
+	d.rule(rule, "it is paused", func(r api.Rule) bool { return r.Status == api.RulePaused })
+}
+
 func TestRuleDoesNotPassToAFolderThatTakesTheName(t *testing.T) {
 	t.Parallel()
 	h := newHome(t, 1)
