@@ -95,7 +95,7 @@ export function openRemove(items, keep, undo) {
     },
     children: [
       h('p', { key: 'text' }, keep === null ? t('delete.textUnknown') : keep ? t('delete.text', { span: keep }) : t('delete.textForGood')),
-      items.some((item) => item.versions || item.parts) && h('label', { key: 'versions', class: 'choice' },
+      items.some((item) => item.versions || item.parts) && h('label', { key: 'versions', class: 'checkbox' },
         h('input', { type: 'checkbox', name: 'versions' }), h('span', null, t('delete.versions'))),
     ],
   });
