@@ -2,7 +2,6 @@ package playback
 
 import (
 	"archive/zip"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/transfer"
@@ -116,10 +116,11 @@ func (c call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
 		return errUnreadable
 	}
 	body, _, err := c.openContent(ctx, m, true)
-	var start []byte
 	if err == nil {
 		defer body.Close()
-		start, err = io.ReadAll(io.LimitReader(body, 1)) // only reading shows that a served file has changed
+	}
+	if err == nil && m.External() {
+		err = readEnds(body)
 	}
 	if err != nil && m.External() && ctx.Err() == nil {
 		return errUnreadable
@@ -131,7 +132,22 @@ func (c call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(file, io.MultiReader(bytes.NewReader(start), body))
+	_, err = io.Copy(file, body)
+	return err
+}
+
+// readEnds reads the last and the first byte of a file, and rewinds it. Only reading shows that a served file has changed, and
+// tag editors change an end of it without its size and time.
+func readEnds(file blobs.Reader) error {
+	for _, at := range []int64{file.Size() - 1, 0} {
+		if _, err := file.Seek(max(0, at), io.SeekStart); err != nil {
+			return err
+		}
+		if _, err := io.CopyN(io.Discard, file, min(1, file.Size())); err != nil {
+			return err
+		}
+	}
+	_, err := file.Seek(0, io.SeekStart)
 	return err
 }
 

@@ -110,6 +110,7 @@ func TestEntriesKeepVideosOfSimilarLengthApart(t *testing.T) {
 		"Final (2017)/Final (2017) - First Half.mkv": "Final (2017)/Final (2017) - Second Half.mkv",
 		"Italy 2019/Italy 2019.mkv":                  "Italy 2019/Italy 2019 - Pisa.mkv",
 		"Anna/Dance Show 2019.mkv":                   "Ben/Dance Show 2019.mkv",
+		"Anna/School Play 2019.mkv":                  "Ben/School Play 2019 4K.mkv",
 	} {
 		c := collect(t)
 		add := state.AddMedia{ID: "other", Owner: "u1", Name: path.Base(other), Place: other, Content: c.add(one).Content}

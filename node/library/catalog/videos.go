@@ -240,14 +240,14 @@ func (v *Video) belongsWith(o *Video) bool {
 		return true
 	case v.Name != "" && o.Name != "" && !sameTitle(v.Name, o.Name), !identified && v.folder != o.folder:
 		return false
+	case v.Kind == naming.Film && v.folder != o.folder && !(v.atHome && o.atHome) && (v.siteID == "" || v.siteID != o.siteID):
+		return v.isAsLong(o) // two people may have filmed one event
 	case v.label() != o.label():
 		return true
 	case max(v.Duration-o.Duration, o.Duration-v.Duration) > speedUp*max(v.Duration, o.Duration):
 		return false
 	case !identified:
 		return stemOf(v.name) == stemOf(o.name)
-	case v.Kind == naming.Film && v.folder != o.folder && !(v.atHome && o.atHome) && (v.siteID == "" || v.siteID != o.siteID):
-		return v.isAsLong(o) // two people may have filmed one event
 	}
 	return v.format != o.format || v.folder != o.folder
 }
