@@ -12,7 +12,7 @@ import (
 // runRules runs the users' rules while this node leads.
 func (n *Node) runRules(ctx context.Context) error {
 	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Alive: n.peers.alive,
-		Now: n.cluster.Now, Logger: n.log}
+		Open: n.replica.Open, Now: n.cluster.Now, Logger: n.log}
 	n.cluster.RunAsLeader(ctx, func(ctx context.Context) { rules.Run(ctx, cfg) })
 	return ctx.Err()
 }

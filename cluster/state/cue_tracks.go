@@ -312,6 +312,9 @@ func (t *tx) putCueTrack(whole *Media, content Content, number int, s CueSheetTr
 	case trashed != nil:
 		*m = trashed.Media
 	}
+	if m.Within != nil && (m.Within.From != s.From || m.Within.To != s.To) {
+		t.supersede(m.ID, m.ID)
+	}
 	renamed := m.Within == nil || m.Within.Name != s.Name // otherwise keep the name, which the owner may have changed
 	m.Owner, m.Uncopied, m.Modified = whole.Owner, whole.Uncopied, t.index
 	m.Source, m.Stored, m.MissingAt, m.Looks, m.Written = whole.Source, whole.Stored, whole.MissingAt, whole.Looks, whole.Written

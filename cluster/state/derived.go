@@ -17,6 +17,7 @@ type Derived struct {
 
 	OriginalPath *string      `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
 	Former       *FormerPlace `json:"former,omitempty"`        // of that original
+	Superseded   *MediaID     `json:"superseded,omitempty"`    // the item whose content has replaced what it was converted from; since FilmLevel
 
 	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file; since CatalogLevel
 }
@@ -43,6 +44,7 @@ func (m *Media) keepDerived(old *Media) {
 		m.Derived, m.MinAge, m.Parsed = old.Derived, old.MinAge, old.Parsed
 	} else if m.Content.Kind == old.Content.Kind {
 		m.Listing, m.Original, m.Rated, m.OriginalPath, m.Former = old.Listing, old.Original, old.Rated, old.OriginalPath, old.Former
+		m.Superseded = old.Superseded
 		m.keepFormerVideos(old)
 	}
 }

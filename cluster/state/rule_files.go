@@ -276,6 +276,7 @@ func (t *tx) releaseToTrash(f *RuleFile, keep time.Duration, at time.Time) {
 	}
 	if version := t.view().VersionOf(f); version != nil && !t.view().isAdopted(version) && !t.view().mayBeLastCopy(f) {
 		t.removeOne(version, keep, at)
+		t.noteTrashedVersion(*f)
 		t.removeEmptyFolders(version.Owner, version.Folder)
 	}
 	t.ruleLostFile(f.Rule, f.Size)

@@ -327,6 +327,7 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 			case copied || old.Stored:
 				t.unlink(old)
 			default:
+				t.trashVersions(old, c.At)
 				t.forgetFiles(old.ID)
 				gone := *old
 				gone.In = "" // no user deleted it, so do not record a SourceFile

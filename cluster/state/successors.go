@@ -72,6 +72,10 @@ func (v *View) ItemOrSuccessor(id MediaID) *Media {
 	const maxReplacements = 32
 	var last *Media
 	for range maxReplacements {
+		if by := v.overwrittenBy(id); by != "" && v.Item(id) == nil {
+			id = by
+			continue
+		}
 		if m := v.itemOrConversion(id); m != nil {
 			return m
 		}

@@ -29,6 +29,8 @@ type Trashed struct {
 	VersionFrom SourceID `json:"version_from,omitempty"`
 
 	Held bool `json:"held,omitempty"` // it does not expire; since FilmLevel
+
+	RuleFile *RuleFile `json:"rule_file,omitempty"` // of a version that has gone with its original; since FilmLevel
 }
 
 // quotaUsage is like [Media.quotaUsage]. Old versions of served files do not count either.
@@ -183,7 +185,7 @@ func (c RestoreMedia) apply(t *tx) (string, error) {
 		}
 	}
 	t.resetCueSheet(x.Media.ID)
-	return string(x.Media.ID), nil
+	return string(x.Media.ID), t.restoreVersions(x)
 }
 
 // restore moves one item from the trash back to the library.
@@ -208,6 +210,7 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	trash.drop(t, x)
 	tableOf(&m).put(t, &m)
 	t.takeEditsBack(&m)
+	t.setSuperseded(m.ID, nil)
 	t.takeSharesBack(&m)
 	return nil
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"math"
+	"slices"
 )
 
 // SameLength reports whether two durations in seconds can be those of one recording. Encoders pad or trim
@@ -106,15 +107,38 @@ type SetOriginals struct {
 type Converted struct {
 	ID   MediaID `json:"id"`
 	From MediaID `json:"from"`
+
+	Superseded bool `json:"superseded,omitempty"` // From had other content then; since FilmLevel
 }
 
-func (SetOriginals) level() int { return CatalogLevel }
+func (c SetOriginals) level() int {
+	if slices.ContainsFunc(c.Items, func(one Converted) bool { return one.Superseded }) {
+		return FilmLevel
+	}
+	return CatalogLevel
+}
+
+// DescendsFrom reports whether an item is another, or was converted from it in any number of steps.
+func (v *View) DescendsFrom(id, ancestor MediaID) bool {
+	const longest = 64
+	for range longest {
+		m := v.Item(id)
+		if id == ancestor || m == nil {
+			return id == ancestor
+		}
+		id = m.Original
+	}
+	return true
+}
 
 func (c SetOriginals) apply(t *tx) (string, error) {
 	for _, one := range c.Items {
 		m, ok := t.view().Media(one.ID)
-		if !ok || m.Original != "" {
+		if !ok || m.Original != "" || t.view().Level() >= FilmLevel && t.view().DescendsFrom(one.From, m.ID) {
 			continue
+		}
+		if one.Superseded {
+			m.Superseded = &one.From
 		}
 		if m.Original, m.Modified = t.records.firstOriginal(one.From, m.Content), t.index; m.Original != m.ID {
 			media.put(t, &m)

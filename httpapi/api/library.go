@@ -113,6 +113,7 @@ type MediaChange struct {
 	Guest *bool `json:"guest,omitempty"` // false adds a file that somebody else uploaded to your library; so does any other change
 
 	OriginalID string `json:"original_id,omitempty"` // makes it a conversion of that file of yours, unless it is one already
+	Superseded bool   `json:"superseded,omitempty"`  // with original_id: it was made before that file got its present content
 }
 
 // MediaChanges edits the tags of several items.
@@ -158,6 +159,7 @@ type PlacedFile struct {
 	Problem   string    `json:"problem,omitempty"`   // why a cue sheet yields no tracks, or why subtitles are not shown
 
 	OriginalID     string `json:"original_id,omitempty"`     // the file that it was converted from, which may be gone
+	SupersededBy   string `json:"superseded_by,omitempty"`   // the file whose content has replaced what it was converted from
 	ReplacedSHA256 string `json:"replaced_sha256,omitempty"` // of the original that a rule has replaced with it
 	ReplacedSize   int64  `json:"replaced_size,omitempty"`   // bytes
 }

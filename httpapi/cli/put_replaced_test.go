@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/api"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
@@ -50,6 +51,13 @@ func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
 	other.ok("get", "--all", "--dir", second)
 	if got := readTakeout(filepath.Join(second, takeoutFile)).Originals; got["Versions/podcast/Music/a_podcast.mp3"] != "Music/b.flac" {
 		t.Errorf("got the originals %v after an export and an import", got)
+	}
+}
+
+func TestPutLearnsWhichConversionsAreOutdated(t *testing.T) {
+	files := []api.PlacedFile{{ID: "new", Path: "a.avi"}, {ID: "mp4", Path: "a.mp4", OriginalID: "old", SupersededBy: "new"}}
+	if originals, superseded := originalsOf(files, nil); originals["a.mp4"] != "a.avi" || !superseded["a.mp4"] {
+		t.Errorf("got %v and %v", originals, superseded)
 	}
 }
 

@@ -27,11 +27,12 @@ import (
 // A takeout is an export of the user data of a library. malla get --all writes it next to the
 // files, and malla put restores it.
 type takeout struct {
-	Malla     int               `json:"malla"` // format version
-	Files     []takeoutItem     `json:"files"`
-	Playlists []takeoutPlaylist `json:"playlists"`
-	Originals map[string]string `json:"originals,omitempty"` // path of a conversion -> path of its original
-	ids       map[string]string // path -> item ID
+	Malla      int               `json:"malla"` // format version
+	Files      []takeoutItem     `json:"files"`
+	Playlists  []takeoutPlaylist `json:"playlists"`
+	Originals  map[string]string `json:"originals,omitempty"`  // path of a conversion -> path of its original
+	Superseded map[string]bool   `json:"superseded,omitempty"` // paths of those that were made before it was overwritten
+	ids        map[string]string // path -> item ID
 }
 
 type takeoutItem struct {
@@ -176,7 +177,7 @@ func (c GetCmd) fetchAll(env *Env, s *session) ([]fetched, error) {
 	if more != nil {
 		return done, errors.Join(err, more)
 	}
-	all.Originals = originalsOf(files, all.ids)
+	all.Originals, all.Superseded = originalsOf(files, all.ids)
 	names := library.FileNames{}
 	for i, list := range all.Playlists {
 		var text strings.Builder

@@ -8,8 +8,9 @@ import (
 )
 
 // originalsOf maps the paths of conversions to those of their originals. ids maps the paths of cue tracks to their IDs. Of the
-// conversions of a deleted file, the first stands in for it.
-func originalsOf(files []api.PlacedFile, ids map[string]string) map[string]string {
+// conversions of a deleted file, the first stands in for it. superseded has those of content that was overwritten.
+func originalsOf(files []api.PlacedFile, ids map[string]string) (_ map[string]string, superseded map[string]bool) {
+	superseded = map[string]bool{}
 	paths, originals := map[string]string{}, map[string]string{}
 	for path, id := range ids {
 		paths[id] = path
@@ -20,13 +21,15 @@ func originalsOf(files []api.PlacedFile, ids map[string]string) map[string]strin
 	for _, f := range files {
 		switch {
 		case f.OriginalID == "" || f.Path == "":
+		case paths[f.SupersededBy] != "":
+			originals[f.Path], superseded[f.Path] = paths[f.SupersededBy], true
 		case paths[f.OriginalID] == "":
 			paths[f.OriginalID] = f.Path
 		default:
 			originals[f.Path] = paths[f.OriginalID]
 		}
 	}
-	return originals
+	return originals, superseded
 }
 
 // restoreOriginals makes the files that were conversions versions again.
@@ -38,7 +41,7 @@ func (p *uploader) restoreOriginals(all *takeout, files []api.PlacedFile) (errs 
 	for _, path := range slices.Sorted(maps.Keys(all.Originals)) {
 		id, from := all.ids[pathKey(path)], all.ids[pathKey(all.Originals[path])]
 		if id != "" && from != "" && !converted[id] {
-			_, err := p.session.Edit(p.env.ctx, id, api.MediaChange{OriginalID: from})
+			_, err := p.session.Edit(p.env.ctx, id, api.MediaChange{OriginalID: from, Superseded: all.Superseded[path]})
 			errs = append(errs, err)
 		}
 	}

@@ -22,7 +22,7 @@ func (c call) editMedia() error {
 	var m state.Media
 	var err error
 	if ask.OriginalID != "" {
-		m, err = c.Library().SetOriginal(ref, ask.OriginalID)
+		m, err = c.Library().SetOriginal(ref, ask.OriginalID, ask.Superseded)
 		if err != nil {
 			return err
 		}

@@ -85,6 +85,9 @@ func (c call) placedFile(m *state.Media, path string) api.PlacedFile {
 	}
 	if m.Owner == c.UserID() {
 		f.OriginalID = string(m.Original)
+		if m.Superseded != nil {
+			f.SupersededBy = string(*m.Superseded)
+		}
 		if final, _ := c.View().Final(m); final.Replaced != nil {
 			f.ReplacedSHA256, f.ReplacedSize = final.Replaced.Checksum(), final.Replaced.Size
 		}

@@ -219,6 +219,9 @@ func (u User) latestFirst(all []state.Position) iter.Seq[*state.Media] {
 		listed := map[state.MediaID]bool{} // through another version
 		for _, p := range all {
 			m := u.View().Item(p.Media)
+			if m != nil && m.Superseded != nil {
+				m = u.View().Item(u.ListedAs(m))
+			}
 			if m == nil || listed[m.ID] {
 				continue
 			}

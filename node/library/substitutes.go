@@ -38,8 +38,12 @@ func isSameRecording(a, b *state.Media) bool {
 	return IsAsLong(a, b) && (cmp.Or(a.Original, a.ID) == cmp.Or(b.Original, b.ID) || a.Original == b.ID || a.Content.Blob.Ref == b.Content.Blob.Ref)
 }
 
-// predates reports whether a conversion is older than the present bytes of a video, which may have another rotation or shape.
+// predates reports whether a conversion is older than the present range of a cue track, or the present bytes of a video, which
+// may have another rotation or shape. Those from below [state.FilmLevel] are not marked.
 func predates(v *state.View, version, m *state.Media) bool {
+	if version.Superseded != nil && m.Superseded == nil {
+		return true
+	}
 	if m.Content.Kind != "video" || version.Original != m.ID || version.From == "" {
 		return false
 	}
@@ -77,7 +81,38 @@ func (u User) keepsEnough(version, main *state.Media) bool {
 		}
 		has = slices.Delete(has, i, i+1)
 	}
-	return heightOf(version) >= min(goodHeight, heightOf(main))
+	return main.Content.Kind != "video" || heightOf(version) >= min(goodHeight, heightOf(main)) && looksAlike(version, main, v.IsRuleVersion(version))
+}
+
+// looksAlike reports whether a version of a video is as smooth as a film, has stereo, and is not cropped. None of that is asked
+// if the main one lacks it. A rule may crop, because it is there for playing.
+func looksAlike(version, main *state.Media, mayCrop bool) bool {
+	const (
+		filmRate  = 20   // frames per second
+		rateShare = 0.75 // rates are averages, which containers compute differently
+		tolerance = 0.03 // of the aspect ratio
+	)
+	got, want := impressionOf(version), impressionOf(main)
+	return got.rate >= min(filmRate, want.rate*rateShare) && got.channels >= min(2, want.channels) &&
+		(mayCrop || math.Abs(got.aspect-want.aspect) <= tolerance*want.aspect)
+}
+
+type impression struct {
+	rate, aspect float64 // frames per second; width by height, as shown
+	channels     int     // of the richest track
+}
+
+func impressionOf(m *state.Media) (of impression) {
+	for s := range Tracks(m) {
+		if of.channels = max(of.channels, s.Channels); s.Type == "video" && of.aspect == 0 && s.Height > 0 {
+			pixel := cmp.Or(s.SampleAspect, 1)
+			if s.Rotation%180 != 0 {
+				pixel = 1 / pixel
+			}
+			of.rate, of.aspect = s.FPS, pixel*float64(s.Width)/float64(s.Height)
+		}
+	}
+	return of
 }
 
 // A choice is a track as viewers tell it from others.

@@ -147,16 +147,17 @@ func (u User) listedMatches(songs []*state.Media, words []string) map[state.Medi
 }
 
 // SetOriginal records that one of the user's items was converted from another, unless it has an original already.
-func (u User) SetOriginal(ref, original string) (state.Media, error) {
+// superseded means that the other had different content then.
+func (u User) SetOriginal(ref, original string, superseded bool) (state.Media, error) {
 	m, err := u.Own(ref)
 	if err != nil {
 		return m, err
 	}
 	from, err := u.Own(original)
-	if err != nil || from.ID == m.ID || from.Original == m.ID || from.Content.Kind == state.Sidecar || m.Content.Kind == state.Sidecar {
+	if err != nil || u.View().DescendsFrom(from.ID, m.ID) || from.Content.Kind == state.Sidecar || m.Content.Kind == state.Sidecar {
 		return m, state.InvalidField("original_id", "must be another of your songs or videos, and no conversion of this one")
 	}
-	if _, err := u.Propose(state.SetOriginals{Items: []state.Converted{{ID: m.ID, From: from.ID}}}); err != nil {
+	if _, err := u.Propose(state.SetOriginals{Items: []state.Converted{{ID: m.ID, From: from.ID, Superseded: superseded}}}); err != nil {
 		return m, err
 	}
 	return u.Own(string(m.ID))

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"context"
+	"io"
 	"time"
 
 	"malla/cluster/state"
@@ -37,7 +38,7 @@ func (s *stage) release(ctx context.Context, v *state.View, now time.Time) time.
 	for id := range s.check.Due(now) {
 		before, held := len(cmd.Files), false
 		for f := range v.RuleFilesOf(id) {
-			if release, ok := s.judge(v, f, now); ok && release.To == "" && isInUse(v, f, now) {
+			if release, ok := s.judge(v, f, now); ok && release.To == "" && (isInUse(v, f, now) || s.mayBeLastCopy(ctx, v, f)) {
 				held = true
 			} else if ok {
 				cmd.Files = append(cmd.Files, release)
@@ -87,6 +88,9 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 	if m == nil || !m.Had(f.Input) && !isRetagged(v, f, m) || f.State == state.HasVersion && v.VersionOf(f) == nil {
 		return release, true
 	}
+	if version := v.VersionOf(f); version != nil && version.Superseded != nil && m.Within != nil {
+		return release, true
+	}
 	if f.State != state.HasVersion && isOutdated(v, &own.Rule, f, m) { // a version stays until its turn: see [stage.begin]
 		return release, true
 	}
@@ -106,6 +110,28 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 func isRetagged(v *state.View, f *state.RuleFile, m *state.Media) bool {
 	version := v.VersionOf(f)
 	return version != nil && m.Content.Kind == "audio" && library.IsAsLong(version, m)
+}
+
+// mayBeLastCopy reports whether a version's original is only in a served folder, and cannot be read although the state has no
+// reason for that. If it has one, it keeps the version itself.
+func (s *stage) mayBeLastCopy(ctx context.Context, v *state.View, f *state.RuleFile) bool {
+	const patience = 30 * time.Second // for a disk that sleeps
+	m := v.Item(f.Media)
+	if m == nil || v.VersionOf(f) == nil || !m.External() || v.CheckIntact(m) != nil {
+		return false
+	}
+	if whyUnreadable(v, m, s.Alive) != "" {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	file, err := s.Open(ctx, m.Content.Blob.Ref)
+	if err != nil {
+		return true
+	}
+	defer file.Close()
+	_, err = io.ReadFull(file, make([]byte, 1))
+	return err != nil
 }
 
 // longestPause is how long a version stays after somebody has played it.

@@ -2,6 +2,7 @@ package rules_test
 
 import (
 	"bytes"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"net/http"
@@ -104,7 +105,7 @@ func (h *home) idle(id string) api.Rule {
 
 // overwrite writes a file as a file manager does.
 func (h *home) overwrite(where string, data []byte) {
-	app := must(h.AddApp(h.t.Context(), api.NewApp{Name: "files", Files: true}))
+	app := must(h.AddApp(h.t.Context(), api.NewApp{Name: rand.Text(), Files: true}))
 	e2e.DAVPut(h.t, h.mesh.Node(0), app.Username, app.Password, where, data)
 }
 

@@ -45,7 +45,9 @@ func TestReplacingWaitsForRoom(t *testing.T) {
 	var rule string
 	for _, room := range []int{100, 12_000, 1 << 20} { // too little for any result, for this one, and enough
 		must(admin.ChangeUser(t.Context(), "ana", api.AccountChange{Limits: fmt.Appendf(nil, `{"bytes": %d}`, len(data)+room)}))
-		rule = h.add(api.NewRule{Folder: new("/"), Preset: "music-archive", Replace: true})
+		if rule == "" {
+			rule = h.add(api.NewRule{Folder: new("/"), Preset: "music-archive", Replace: true})
+		}
 		h.rule(rule, "it has tried", func(r api.Rule) bool {
 			waits := r.Status == api.RuleOverQuota && r.Remaining.Waiting != "" && (room == 100 || len(must(h.Jobs(t.Context(), "", 0))) > 0)
 			return r.Failed == 0 && (room < 1<<20 && waits || r.Replaced == 1)
@@ -142,7 +144,8 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 		"Live Photo":  {recording{ending: "mov", args: "-metadata com.apple.quicktime.content.identifier=1 -movflags use_metadata_tags"}, "Live Photo"},
 		"action":      {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "gpmd"}, "data track"},
 		"gyroscope":   {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "camm"}, "data track"},
-		"late track":  {recording{ending: "mpg", inputs: "-itsoffset 14 -f lavfi -i sine=d=1", args: "-vf tpad=stop=400:stop_mode=clone -map 1 -map 2"}, "too late"},
+		"late track": {recording{ending: "mpg", inputs: "-itsoffset 14 -f lavfi -i sine=d=1",
+			args: "-vf tpad=stop=400:stop_mode=clone -map 1 -map 2"}, "too late"},
 		"film DVD":    {recording{ending: "mkv", args: "-c:v mpeg2video -q:v 1 -vf fps=25", flagged: true}, ""},
 		"early audio": {recording{ending: "m2ts", filter: ",setpts=PTS+2", args: "-fps_mode passthrough -map 1 -c:a ac3"}, ""},
 		"camcorder":   {recording{ending: "m2ts", filter: ",setfield=tff,setsar=4/3", args: "-flags +ildct -map 1 -c:a ac3" + camera}, ""},
@@ -169,7 +172,8 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 
 func randomRecording(r *rand.Rand) recording {
 	sometimes := func(choices ...string) string { return pick(r, append(choices, make([]string, len(choices))...)) }
-	made := recording{ending: pick(r, []string{"mkv", "mkv", "mp4", "mov", "ts", "avi", "mpg"}), inputs: "-i SUBTITLES " + sometimes("-i CHAPTERS"), grows: r.IntN(8) == 0}
+	made := recording{ending: pick(r, []string{"mkv", "mkv", "mp4", "mov", "ts", "avi", "mpg"}),
+		inputs: "-i SUBTITLES " + sometimes("-i CHAPTERS"), grows: r.IntN(8) == 0}
 	made.filter = sometimes(",setfield=tff", ",setfield=bff", ",select='not(between(n,9,14))'") +
 		sometimes(grain, ",format=yuv422p", ",format=yuv420p10le", ",setsar=4/3")
 	if strings.Contains(made.filter, "setfield") {

@@ -3,6 +3,7 @@ package rules_test
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -120,6 +121,21 @@ func TestVersionOfAMissingFileStays(t *testing.T) {
 	d.versions("a_car.mp3")
 }
 
+func TestVersionOfAnUnreadableFileOutlastsItsRuleAndItsFolder(t *testing.T) {
+	t.Parallel()
+	d, ctx := newHome(t, 1).serve(0, "a.wav", "b.wav"), t.Context()
+	rule := d.add(api.NewRule{Folder: new("Nas"), Preset: "car"})
+	version := d.versions("a_car.mp3", "b_car.mp3")["a_car.mp3"]
+	e2e.WriteOld(t, filepath.Join(d.dir, "a.wav"), bytes.Repeat([]byte("junk"), 1000))
+	d.scan()
+	check(d.DeleteRule(ctx, rule))
+	d.versions("a_car.mp3")
+	check(d.admin.RemoveSource(ctx, d.id))
+	if must(d.Restore(ctx, version)); len(d.get("/media/"+version)) < 1000 {
+		t.Error("the version does not play")
+	}
+}
+
 func TestServedFileThatWasRenamedReturnsFromTheTrash(t *testing.T) {
 	t.Parallel()
 	d := newHome(t, 1).serve(0, "a.wav")
@@ -143,6 +159,26 @@ func TestServedFileThatChangedIsNamedInTheZip(t *testing.T) {
 			t.Errorf("got %d files and the list %q", len(files.File), list)
 		}
 		d.scan()
+	}
+}
+
+func TestServedFileWithAnotherEndIsNamedInTheZip(t *testing.T) {
+	t.Parallel()
+	d, data := newHome(t, 1).serve(0, "a.wav"), testmedia.Noise(1, 3<<20)
+	file := filepath.Join(d.dir, "b.wav")
+	e2e.WriteOld(t, file, data)
+	d.scan()
+	nodetest.Eventually(t, "the file is hashed", func() error {
+		if must(d.Info(t.Context(), "b.wav")).SHA256 == "" {
+			return errors.New("not yet")
+		}
+		return nil
+	})
+	written := must(os.Stat(file)).ModTime()
+	data[len(data)-1]++
+	check(errors.Join(os.WriteFile(file, data, 0o600), os.Chtimes(file, written, written)))
+	if got := d.get("/archive?folder=Nas"); !bytes.Contains(got, []byte("MISSING FILES.txt")) {
+		t.Errorf("got %d bytes without the list", len(got))
 	}
 }
 

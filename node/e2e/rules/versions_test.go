@@ -3,6 +3,7 @@ package rules_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -52,7 +53,7 @@ func TestVersionThatLacksSomethingIsNotPlayed(t *testing.T) {
 	text := nodetest.File(t, "a.srt", []byte("1\n00:00:00,500 --> 00:00:01,500\nHello\n"))
 	film := h.put("Films/Boat (1981).mkv", e2e.Encode(t, "a.mkv", strings.Fields("-f lavfi -i testsrc2=s=64x48:r=1:d=120 -f lavfi -i sine=r=8000:d=2 -i "+text+
 		" -map 0 -map 1 -map 1 -map 2 -c:v mpeg4 -c:a aac -c:s copy -metadata:s:a:0 language=ger -metadata:s:a:1 language=eng")...))
-	for _, options := range []string{`{"to": 118}`, `{"audio_languages": "eng"}`, `{"subtitle_languages": "none"}`, `{}`} {
+	for _, options := range []string{`{"to": 118}`, `{"audio_languages": "eng"}`, `{"subtitle_languages": "none"}`, `{"crop": "0:0:16:16"}`, `{}`} {
 		if version := h.convert(film, "mp4", options); (h.played(film) == version) != (options == `{}`) {
 			t.Errorf("%s: the player takes %s, and the conversion is %s", options, h.played(film), version)
 		}
@@ -60,6 +61,30 @@ func TestVersionThatLacksSomethingIsNotPlayed(t *testing.T) {
 	h.put("Films/Boat (1981).es.ac3", e2e.Encode(t, "a.ac3", "-f", "lavfi", "-i", "sine=r=32000:d=120"))
 	if h.played(film) != film {
 		t.Error("the player takes a version without the audio track beside the film")
+	}
+}
+
+func TestVersionThatStuttersOrIsMonoIsNotPlayed(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	film := h.put("Films/Boat (1981).avi", video(t, "a.avi", "-f", "lavfi", "-i", "sine=d=3", "-ac", "2"))
+	for _, options := range []string{`{"fps": 2}`, `{"channels": 1}`, `{}`} {
+		if version := h.convert(film, "mp4", options); (h.played(film) == version) != (options == `{}`) {
+			t.Errorf("%s: the player takes %s, and the conversion is %s", options, h.played(film), version)
+		}
+	}
+}
+
+func TestVersionReturnsFromTheTrashWithItsOriginal(t *testing.T) {
+	t.Parallel()
+	h, ctx := newHome(t, 1), t.Context()
+	id, rule := h.put("Music/a.wav", song(1)), h.add(api.NewRule{Folder: new("Music"), Preset: "car"})
+	before := h.versions("a_car.mp3")
+	must(h.Delete(ctx, id))
+	h.versions()
+	must(h.Restore(ctx, id))
+	if r := h.idle(rule); r.Versions != 1 || !maps.Equal(before, h.versions("a_car.mp3")) || len(must(h.Trash(ctx, api.TrashQuery{})).Items) > 0 {
+		t.Errorf("got %+v, want the same version, and an empty trash", r)
 	}
 }
 
