@@ -10,8 +10,10 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
+	"malla/node/tools/testmedia"
 )
 
 func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
@@ -104,5 +106,29 @@ func TestPutTakesARuleAlongWithItsFolderOnly(t *testing.T) {
 			strings.Contains(rules, "paused") != step.paused {
 			t.Errorf("got the rules %q after %s, want one for %s and the song in %s", rules, out, step.rule, step.song)
 		}
+	}
+}
+
+func TestPutKeepsOtherFoldersFromARuleThatCannotFollow(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	s, top := signUpAt(t, nodetest.New(t, 1).Node(0).URL()), filepath.Join(t.TempDir(), "Music")
+	e2e.WriteOld(t, top+"/Drafts/a.wav", testmedia.Noise(1, 4000))
+	e2e.WriteOld(t, top+"/Masters/b.wav", testmedia.Noise(2, 4001))
+	s.ok("put", top)
+	s.ok("rules", "add", "music-archive", "--folder", "Music/Drafts", "--replace", "--yes")
+	if err := errors.Join(os.RemoveAll(top+"/Drafts"), os.Rename(top+"/Masters", top+"/Drafts")); err != nil {
+		t.Fatal(err)
+	}
+	e2e.WriteOld(t, top+"/Other/c.wav", testmedia.Noise(3, 4002))
+	s.env.Token = strings.TrimSpace(s.ok("tokens", "add", "nightly", "--scope", "read,upload"))
+	for range 2 {
+		s.fails(1, "b.wav: a rule for the earlier folder", "put", top)
+	}
+	if s.env.Token = ""; !strings.Contains(s.ok("ls", "Music/Other/"), "c.wav") {
+		t.Error("the other file was not uploaded")
+	}
+	if s.ok("put", top); !strings.Contains(s.ok("rules"), "paused") {
+		t.Error("the rule goes on for another folder")
 	}
 }

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
+	"errors"
 	"maps"
 	"path"
 	"path/filepath"
@@ -49,13 +49,30 @@ func (p *uploader) followRuleFolders(local []localFile) error {
 			ruled[pathKey(*r.Folder)] = append(ruled[pathKey(*r.Folder)], r)
 		}
 	}
+	var unsettled []string
+	allSettled := true
 	for _, dir := range slices.Sorted(maps.Keys(ruled)) { // parents first
 		from := cmp.Or(folders[dir], p.folderAt(dir, ""))
-		if to := p.movedTo(dir, local); to != "" {
-			if err := p.followFolder(ruled[dir], to, from, folders[to].is); err != nil {
-				return err
-			}
+		to, isOther := p.findFolder(dir, from, folders, local)
+		settled, err := p.followFolder(ruled[dir], to, isOther)
+		if err != nil {
+			return err
 		}
+		if _, why := p.unread.closest(dir); from.is == 0 || why != "" && to == "" && !isOther {
+			from.is = from.was // for the next run
+		}
+		if folders[dir], allSettled = from, allSettled && settled; !settled && slices.ContainsFunc(ruled[dir], func(r api.Rule) bool { return r.Replace }) {
+			unsettled = append(unsettled, dir+"/")
+		}
+	}
+	for i, f := range local {
+		if slices.ContainsFunc(unsettled, func(dir string) bool { return strings.HasPrefix(pathKey(f.libraryPath), dir) }) {
+			local[i].err = errRuleOfOtherFolder
+		}
+	}
+	if !allSettled {
+		p.digests.keepFolders()
+		return nil
 	}
 	for _, f := range folders {
 		p.digests.noteFolder(f.key, f.is)
@@ -63,42 +80,61 @@ func (p *uploader) followRuleFolders(local []localFile) error {
 	return nil
 }
 
-// followFolder handles the rules of a folder whose files are now in another, which has the given ID. If it cannot tell what has
-// happened, or cannot rename the folder, it pauses them.
-func (p *uploader) followFolder(rules []api.Rule, to string, from localFolder, id uint64) (err error) {
+var errRuleOfOtherFolder = errors.New("a rule for the earlier folder of this name would replace it: rename that folder in the library, or pause the rule")
+
+// findFolder returns the library path to which a rule's folder was renamed. If there is none, isOther reports whether the folder
+// has gone anyway, so that its name may stand for another one now.
+func (p *uploader) findFolder(dir string, from localFolder, folders map[string]localFolder, local []localFile) (to string, isOther bool) {
+	if _, why := p.unread.closest(dir); why != "" && why != filefilter.Bare || from.was != 0 && from.is == from.was {
+		return "", false
+	}
+	files, found := p.whereFilesAre(dir, local)
+	for _, at := range slices.Sorted(maps.Keys(found)) {
+		hasMost := at != dir && 2*found[at] > files && found[at] > found[dir]
+		if at != dir && (from.was != 0 && folders[at].is == from.was || from.was == 0 && from.is == 0 && hasMost) {
+			return at, true
+		}
+		isOther = isOther || hasMost
+	}
+	return "", isOther || from.is != 0 && 2*found[dir] <= files && p.digests.knowsFolder(from.is)
+}
+
+// followFolder renames the folder of some rules, or else pauses them if it is another one now. It reports whether nothing is left to do.
+func (p *uploader) followFolder(rules []api.Rule, to string, isOther bool) (settled bool, err error) {
 	dir := *rules[0].Folder
-	switch {
-	case from.was != 0 && id == from.was, from.was == 0 && from.is == 0:
+	if p.session.offline {
+		return !isOther, nil
+	}
+	if to != "" {
 		if err = p.session.MoveFolder(p.env.ctx, dir, to); err == nil {
 			p.printNotice("the folder %s has moved to %s, with its rules", sanitize(dir), sanitize(to))
 			p.index, err = p.session.library(p.env.ctx)
-			return err
+			return true, err
 		} else if api.Transient(err) {
-			return err
+			return false, nil
 		}
-	case from.is == from.was: // the folder has stayed
-		return nil
 	}
 	for _, r := range rules {
-		if _, err := p.session.ChangeRule(p.env.ctx, r.ID, api.RuleChange{Paused: new(true)}); err != nil {
-			return fmt.Errorf("the files of %s have moved, but its rule cannot be paused: %w", sanitize(dir), err)
+		if !isOther || r.Status == api.RulePaused {
+			continue
 		}
-		p.printNotice("the rule %s is paused, because it cannot follow its files from %s to %s: resume it, or add another", r.ID, sanitize(dir), sanitize(to))
+		if _, err := p.session.ChangeRule(p.env.ctx, r.ID, api.RuleChange{Paused: new(true)}); err != nil {
+			p.printNotice("the rule %s cannot follow its folder %s: %v", r.ID, sanitize(dir), err)
+			return false, nil
+		}
+		p.printNotice("the rule %s is paused, because it cannot follow its folder %s: resume it, or add another", r.ID, sanitize(dir))
 	}
-	return nil
+	return true, nil
 }
 
-// movedTo returns the library path of the other local folder that has most of the files that came from a folder, with their
-// names, sizes and times. It is empty if there is none.
-func (p *uploader) movedTo(dir string, local []localFile) string {
-	if _, why := p.unread.closest(dir); why != "" && why != filefilter.Bare {
-		return ""
-	}
+// whereFilesAre counts the library files that came from a folder, and how many of them each local folder has, with their names,
+// sizes and times.
+func (p *uploader) whereFilesAre(dir string, local []localFile) (files int, found map[string]int) {
 	bySize := map[int64][]localFile{}
 	for _, f := range local {
 		bySize[f.size] = append(bySize[f.size], f)
 	}
-	files, found := 0, map[string]int{}
+	found = map[string]int{}
 	for at, m := range p.index.byPath {
 		if !strings.HasPrefix(at, dir+"/") || !p.history.had(m) {
 			continue
@@ -110,12 +146,28 @@ func (p *uploader) movedTo(dir string, local []localFile) string {
 			}
 		}
 	}
-	for _, to := range slices.Sorted(maps.Keys(found)) {
-		if to != dir && 2*found[to] > files && found[to] >= found[dir] {
-			return to
+	return files, found
+}
+
+// knowsFolder reports whether the last run has seen a folder at any path.
+func (d *digestCache) knowsFolder(id uint64) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, known := range d.all {
+		if known.Folder == id {
+			return true
 		}
 	}
-	return ""
+	return false
+}
+
+// keepFolders lets the next run see the folders as the last one has.
+func (d *digestCache) keepFolders() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for key, known := range d.all {
+		d.used[key] = d.used[key] || known.Folder != 0
+	}
 }
 
 func (d *digestCache) folderID(key string) uint64 {

@@ -79,7 +79,7 @@ func (l *scan) renamedTo(dir string, todo []*candidate) string {
 	for _, c := range todo {
 		bySize[c.Size] = append(bySize[c.Size], c)
 	}
-	files, found := 0, map[string]int{}
+	was, files, found, direct := l.folderIDs[dir], 0, map[string]int{}, map[string]bool{}
 	for in, k := range l.cache.Files {
 		if !strings.HasPrefix(in, dir+"/") {
 			continue
@@ -91,11 +91,12 @@ func (l *scan) renamedTo(dir string, todo []*candidate) string {
 		for _, c := range bySize[k.Size] {
 			if to, ok := strings.CutSuffix(c.In, in[len(dir):]); ok && k.Written.Equal(c.Info.ModTime()) && (vanished || k.Same(inplace.StampOf(c.Info))) {
 				found[to]++
+				direct[to] = direct[to] || path.Dir(in) == dir // moving a subfolder sets no change time of its files
 			}
 		}
 	}
 	for _, to := range slices.Sorted(maps.Keys(found)) {
-		if was := l.folderIDs[dir]; 2*found[to] > files && (was == 0 || was == filefilter.FolderID(l.at(to))) {
+		if 2*found[to] > files && (was == 0 && (vanished || direct[to]) || was != 0 && was == filefilter.FolderID(l.at(to))) {
 			return to
 		}
 	}
