@@ -127,8 +127,8 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		t.trashVersion(m, c)
 		return string(there.ID), nil
 	}
-	if old := cmp.Or(other, there); old != nil && !same && m.Content.Kind == "video" && !m.isRelisted(old.Content.Blob) && m.Original != old.ID {
-		t.supersede(old.ID, m.ID)
+	if old := cmp.Or(other, there); old != nil {
+		t.supersedeVideo(old, m)
 	}
 	if other != nil {
 		t.overwriteVideo(other, m)

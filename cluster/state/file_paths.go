@@ -349,6 +349,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 func (t *tx) vacate(m *Media, path string, keep time.Duration, at time.Time) {
 	if there, ok := t.view().FileAt(m.Owner, path); ok && there.ID != m.ID {
 		isConversion := t.view().MainVersion(m).ID == there.ID
+		t.supersedeVideo(&there, m)
 		t.overwriteVideo(&there, m)
 		m.keepFormerVideos(&there)
 		t.remove(&there, keep, at)

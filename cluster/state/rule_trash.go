@@ -29,12 +29,15 @@ func (t *tx) noteTrashedVersion(f RuleFile) {
 	}
 }
 
-// restoreVersions returns the versions that went to the trash with a restored item to their rules, if those still exist.
+// restoreVersions returns the versions that went to the trash with a restored file or its cue tracks to their rules, if those still exist.
 func (t *tx) restoreVersions(original *Trashed) error {
-	m := &original.Media
-	for _, x := range collect(trash.Each(t.records, "owner", key(string(m.Owner), original.Index))) {
-		f, ok := deref(x.RuleFile)
-		if !ok || f.Media != m.ID || !m.Had(f.Input) {
+	id := original.Media.ID
+	for _, x := range collect(trash.Each(t.records, "owner", key(string(original.Media.Owner), original.Index))) {
+		if x.RuleFile == nil {
+			continue
+		}
+		f, m := *x.RuleFile, t.view().Item(x.RuleFile.Media)
+		if m == nil || m.ID != id && (m.Within == nil || m.Within.Media != id) || !m.Had(f.Input) {
 			continue
 		}
 		_, known := t.view().RuleFile(m.ID, f.Target)
@@ -45,6 +48,7 @@ func (t *tx) restoreVersions(original *Trashed) error {
 			return err
 		}
 		t.putRuleFile(f)
+		t.setSuperseded(m.ID, nil)
 	}
 	return nil
 }

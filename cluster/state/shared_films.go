@@ -28,6 +28,9 @@ func (t *tx) passShares(from, to *Media) {
 	if to.ID == from.ID || to.Owner != from.Owner || to.Guest || to.MissingAt != 0 || to.Content.Kind != "video" || !to.isAsLongAs(from) {
 		return
 	}
+	if to.Superseded != nil && *to.Superseded == from.ID { // it may show what the owner has cut out
+		return
+	}
 	id := from.ID.indexKey()
 	for _, old := range collect(shares.Each(t.records, "media", id)) {
 		s := *old

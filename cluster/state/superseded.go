@@ -2,9 +2,32 @@ package state
 
 // supersede marks the conversions of an item as made from content that the item by has replaced. That may be the same item.
 func (t *tx) supersede(item, by MediaID) {
-	if t.view().Level() >= FilmLevel {
-		t.setSuperseded(item, &by)
+	if t.view().Level() < FilmLevel {
+		return
 	}
+	for _, old := range collect(media.Each(t.records, "superseded", key(string(item)))) { // of still older content
+		m := *old
+		m.Superseded, m.Modified = &by, t.index
+		media.put(t, &m)
+	}
+	t.setSuperseded(item, &by)
+}
+
+// supersedeVideo is called before m takes the place of a file, which may be the empty one that has replaced a video.
+func (t *tx) supersedeVideo(old, m *Media) {
+	if x, ok := t.view().Emptied(old); ok {
+		old = &x.Media
+	}
+	if m.Content.Kind == "video" && m.Original != old.ID && m.Content.Blob.SHA256 != old.Content.Blob.SHA256 && !m.isRelisted(old.Content.Blob) {
+		t.supersede(old.ID, m.ID)
+	}
+}
+
+func (m *Media) supersededKey() string {
+	if m.Superseded == nil {
+		return ""
+	}
+	return key(string(*m.Superseded))
 }
 
 func (t *tx) setSuperseded(original MediaID, by *MediaID) {

@@ -85,16 +85,16 @@ func (u User) keepsEnough(version, main *state.Media) bool {
 }
 
 // looksAlike reports whether a version of a video is as smooth as a film, has stereo, and is not cropped. None of that is asked
-// if the main one lacks it. A rule may crop, because it is there for playing.
-func looksAlike(version, main *state.Media, mayCrop bool) bool {
+// if the main one lacks it. A rule may change the picture, because it is there for playing, and some files overstate their rate.
+func looksAlike(version, main *state.Media, byRule bool) bool {
 	const (
 		filmRate  = 20   // frames per second
 		rateShare = 0.75 // rates are averages, which containers compute differently
 		tolerance = 0.03 // of the aspect ratio
 	)
 	got, want := impressionOf(version), impressionOf(main)
-	return got.rate >= min(filmRate, want.rate*rateShare) && got.channels >= min(2, want.channels) &&
-		(mayCrop || math.Abs(got.aspect-want.aspect) <= tolerance*want.aspect)
+	return got.channels >= min(2, want.channels) &&
+		(byRule || got.rate >= min(filmRate, want.rate*rateShare) && math.Abs(got.aspect-want.aspect) <= tolerance*want.aspect)
 }
 
 type impression struct {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -110,6 +111,63 @@ func TestOriginalsMakeNoRing(t *testing.T) {
 	for i, id := range ids {
 		if _, err := h.Edit(t.Context(), id, api.MediaChange{OriginalID: ids[(i+1)%3]}); (err != nil) != (i == 2) {
 			t.Errorf("step %d: got %v", i, err)
+		}
+	}
+}
+
+func TestVersionOfAnOldEditIsMarkedHoweverItIsOverwritten(t *testing.T) {
+	t.Parallel()
+	h, ctx := newHome(t, 1), t.Context()
+	app := must(h.AddApp(ctx, api.NewApp{Name: "moves", Files: true}))
+	for way, overwrite := range map[string]func(where string, edit []byte){
+		"emptied": func(where string, edit []byte) { h.overwrite(where, nil); h.overwrite(where, edit) },
+		"twice":   func(where string, edit []byte) { h.put(where, video(t, "a.avi", "-vf", "hflip")); h.put(where, edit) },
+		"moved": func(where string, edit []byte) {
+			h.put("Clips/next.avi", edit)
+			req := must(http.NewRequestWithContext(ctx, "MOVE", h.Base+"/dav/Clips/next.avi", nil))
+			req.SetBasicAuth(app.Username, app.Password)
+			req.Header.Set("Destination", h.Base+"/dav/"+where)
+			answer := must(http.DefaultClient.Do(req))
+			if text := nodetest.Read(t, answer.Body); answer.StatusCode >= 300 {
+				t.Fatalf("got %s: %s", answer.Status, text)
+			}
+		},
+	} {
+		where := "Clips/" + way + ".avi"
+		version := h.convert(h.put(where, video(t, "a.avi", "-metadata", "title="+way)), "mp4", "{}")
+		overwrite(where, video(t, "a.avi", "-vf", "negate", "-metadata", "title="+way))
+		files := must(h.Tree(ctx, ""))
+		got := files[slices.IndexFunc(files, func(f api.PlacedFile) bool { return f.ID == version })].SupersededBy
+		if want := must(h.Info(ctx, where)).ID; got != want {
+			t.Errorf("%s: got the mark %q, want %s", way, got, want)
+		}
+	}
+}
+
+func TestVersionOfARuleIsPlayedAfterAnOverwriteIsUndone(t *testing.T) {
+	t.Parallel()
+	h, ctx, where := newHome(t, 1), t.Context(), "Films/Pond (2001).avi"
+	old, rule := h.put(where, video(t, "a.avi")), h.add(api.NewRule{Folder: new("Films"), Preset: "phone"})
+	h.idle(rule)
+	version := h.played(old)
+	must(h.Delete(ctx, h.put(where, video(t, "a.avi", "-vf", "negate"))))
+	if must(h.Restore(ctx, old)); version == old || h.played(old) != version {
+		t.Errorf("the player takes %s, and took %s", h.played(old), version)
+	}
+}
+
+func TestVersionOfAnOldEditGetsNoLinkOfTheNewOne(t *testing.T) {
+	t.Parallel()
+	h, ctx := newHome(t, 1), t.Context()
+	for _, superseded := range []bool{false, true} {
+		name := fmt.Sprint("Films/Gala ", superseded, " (2021)")
+		film := h.put(name+".avi", video(t, "a.avi", "-metadata", "title="+name))
+		must(h.Edit(ctx, h.put(name+".mp4", video(t, "a.mp4", "-metadata", "title="+name)), api.MediaChange{OriginalID: film, Superseded: superseded}))
+		link := must(h.MakeShare(ctx, api.NewShare{Media: []string{film}, ShareTerms: api.ShareTerms{AnyVersion: new(true)}}))
+		must(h.Delete(ctx, film))
+		got := must(h.Shares(ctx))
+		if slices.ContainsFunc(got, func(s api.Share) bool { return s.ID == link.ID && s.MediaID != film }) == superseded {
+			t.Errorf("outdated: %v; got the links %+v", superseded, got)
 		}
 	}
 }
