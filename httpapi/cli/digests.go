@@ -40,7 +40,9 @@ type digest struct {
 	Item    string `json:"item,omitempty"` // ID of the file in the library
 	Gone    bool   `json:"gone,omitempty"` // the last run did not see the file
 
-	Folder uint64 `json:"folder,omitempty"` // the only field of a folder: see [localFolder]
+	// A folder has only these.
+	Folder uint64 `json:"folder,omitempty"` // see [localFolder]
+	As     string `json:"as,omitempty"`     // its library path
 }
 
 // saveEvery is how often the cache is saved during a long run.

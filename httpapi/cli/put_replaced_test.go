@@ -132,3 +132,29 @@ func TestPutKeepsOtherFoldersFromARuleThatCannotFollow(t *testing.T) {
 		t.Error("the rule goes on for another folder")
 	}
 }
+
+func TestPutPausesTheRuleOfAnEmptiedFolderOnlyIfItLosesItsName(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	s, top := signUpAt(t, nodetest.New(t, 1).Node(0).URL()), filepath.Join(t.TempDir(), "Music")
+	for n, step := range []struct {
+		from, to string
+		paused   bool
+	}{{"In", "In", false}, {"In", "New", false}, {"New", "Old", true}} {
+		if n > 0 {
+			if err := errors.Join(os.Remove(top+"/"+step.from+fmt.Sprint("/", n-1, ".wav")), os.Rename(top+"/"+step.from, top+"/"+step.to)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if n == 1 {
+			s.ok("mv", "Music/In/", "Music/New")
+		}
+		e2e.WriteOld(t, top+fmt.Sprint("/", []string{"In", "New", "New"}[n], "/", n, ".wav"), testmedia.Noise(uint64(n), 4000+n))
+		if s.ok("put", top); n == 0 {
+			s.ok("rules", "add", "music-archive", "--folder", "Music/In", "--replace", "--yes")
+		}
+		if rules := s.ok("rules"); strings.Contains(rules, "paused") != step.paused {
+			t.Errorf("after step %d: got %q", n, rules)
+		}
+	}
+}

@@ -37,10 +37,18 @@ func (p *uploader) followRuleFolders(local []localFile) error {
 		return err
 	}
 	folders := map[string]localFolder{}
+	var bare []uint64 // IDs of the empty ones
 	for _, f := range local {
 		dir, onDisk := path.Dir(pathKey(f.libraryPath)), filepath.Dir(f.path)
 		for ; dir != "." && p.inFolders(dir) && folders[dir].key == ""; dir, onDisk = path.Dir(dir), filepath.Dir(onDisk) {
 			folders[dir] = p.folderAt(dir, onDisk)
+		}
+	}
+	for dir, why := range p.unread {
+		if why == filefilter.Bare && !filepath.IsAbs(dir) && p.inFolders(dir) {
+			if f := p.folderAt(dir, ""); f.was != f.is {
+				bare = append(bare, f.is)
+			}
 		}
 	}
 	ruled := map[string][]api.Rule{}
@@ -54,6 +62,7 @@ func (p *uploader) followRuleFolders(local []localFile) error {
 	for _, dir := range slices.Sorted(maps.Keys(ruled)) { // parents first
 		from := cmp.Or(folders[dir], p.folderAt(dir, ""))
 		to, isOther := p.findFolder(dir, from, folders, local)
+		isOther = isOther || from.was != 0 && from.was != from.is && slices.Contains(bare, from.was)
 		settled, err := p.followFolder(ruled[dir], to, isOther)
 		if err != nil {
 			return err
@@ -74,8 +83,8 @@ func (p *uploader) followRuleFolders(local []localFile) error {
 		p.digests.keepFolders()
 		return nil
 	}
-	for _, f := range folders {
-		p.digests.noteFolder(f.key, f.is)
+	for dir, f := range folders {
+		p.digests.noteFolder(f.key, digest{Folder: f.is, As: dir})
 	}
 	return nil
 }
@@ -96,7 +105,15 @@ func (p *uploader) findFolder(dir string, from localFolder, folders map[string]l
 		}
 		isOther = isOther || hasMost
 	}
-	return "", isOther || from.is != 0 && 2*found[dir] <= files && p.digests.knowsFolder(from.is)
+	for _, f := range folders { // without any of its files, the ID alone may be chance
+		isOther = isOther || from.was != 0 && f.is == from.was
+	}
+	if before := p.digests.libraryFolderOf(from.is); before != "" && before != dir && 2*found[dir] <= files {
+		for at := range p.index.byPath {
+			isOther = isOther || strings.HasPrefix(at, before+"/")
+		}
+	}
+	return "", isOther
 }
 
 // followFolder renames the folder of some rules, or else pauses them if it is another one now. It reports whether nothing is left to do.
@@ -149,16 +166,16 @@ func (p *uploader) whereFilesAre(dir string, local []localFile) (files int, foun
 	return files, found
 }
 
-// knowsFolder reports whether the last run has seen a folder at any path.
-func (d *digestCache) knowsFolder(id uint64) bool {
+// libraryFolderOf returns the library path to which an earlier run has uploaded a folder, or "".
+func (d *digestCache) libraryFolderOf(id uint64) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, known := range d.all {
-		if known.Folder == id {
-			return true
+		if id != 0 && known.Folder == id {
+			return known.As
 		}
 	}
-	return false
+	return ""
 }
 
 // keepFolders lets the next run see the folders as the last one has.
@@ -176,10 +193,10 @@ func (d *digestCache) folderID(key string) uint64 {
 	return d.all[key].Folder
 }
 
-func (d *digestCache) noteFolder(key string, id uint64) {
+func (d *digestCache) noteFolder(key string, now digest) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.used[key] = true; d.all[key].Folder != id {
-		d.all[key], d.changed = digest{Folder: id}, true
+	if d.used[key] = true; d.all[key] != now {
+		d.all[key], d.changed = now, true
 	}
 }
