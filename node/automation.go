@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"io"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -12,9 +13,20 @@ import (
 // runRules runs the users' rules while this node leads.
 func (n *Node) runRules(ctx context.Context) error {
 	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Alive: n.peers.alive,
-		Open: n.replica.Open, Now: n.cluster.Now, Logger: n.log}
+		Readable: n.isReadable, Now: n.cluster.Now, Logger: n.log}
 	n.cluster.RunAsLeader(ctx, func(ctx context.Context) { rules.Run(ctx, cfg) })
 	return ctx.Err()
+}
+
+// isReadable reports whether the start of a file can be read now.
+func (n *Node) isReadable(ctx context.Context, m *state.Media) bool {
+	file, err := n.replica.Open(ctx, m.Content.Blob.Ref)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	_, err = io.ReadFull(file, make([]byte, 1))
+	return err == nil
 }
 
 // runWebhooks sends events while this node leads.

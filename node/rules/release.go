@@ -2,7 +2,6 @@ package rules
 
 import (
 	"context"
-	"io"
 	"time"
 
 	"malla/cluster/state"
@@ -125,13 +124,7 @@ func (s *stage) mayBeLastCopy(ctx context.Context, v *state.View, f *state.RuleF
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	file, err := s.Open(ctx, m.Content.Blob.Ref)
-	if err != nil {
-		return true
-	}
-	defer file.Close()
-	_, err = io.ReadFull(file, make([]byte, 1))
-	return err != nil
+	return !s.Readable(ctx, m)
 }
 
 // longestPause is how long a version stays after somebody has played it.

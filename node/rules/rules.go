@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/convert"
 	"malla/node/library"
@@ -25,7 +24,7 @@ type Config struct {
 	State    pipeline.States
 	Proposer pipeline.Proposer
 	Convert  func(context.Context, state.Media, state.Conversion) (state.Job, uint64, error)
-	Open     func(context.Context, blobs.Ref) (blobs.Reader, error)
+	Readable func(context.Context, *state.Media) bool
 	Slots    func() []int // of each node that converts
 	Alive    func(state.NodeID) bool
 	Now      func() time.Time
