@@ -129,7 +129,7 @@ func TestPutKeepsOtherFoldersFromARuleThatCannotFollow(t *testing.T) {
 		t.Error("the other file was not uploaded")
 	}
 	if s.ok("put", top); !strings.Contains(s.ok("rules"), "paused") {
-		t.Error("the rule goes on for another folder")
+		t.Error("the rule is still active for another folder")
 	}
 }
 
