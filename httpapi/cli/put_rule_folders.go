@@ -127,7 +127,9 @@ func (p *uploader) followFolder(rules []api.Rule, to string, isOther bool) (sett
 			p.printNotice("the folder %s has moved to %s, with its rules", sanitize(dir), sanitize(to))
 			p.index, err = p.session.library(p.env.ctx)
 			return true, err
-		} else if api.Transient(err) {
+		}
+		p.printNotice("cannot move the folder %s to %s: %v", sanitize(dir), sanitize(to), err)
+		if api.Transient(err) {
 			return false, nil
 		}
 	}
