@@ -49,13 +49,19 @@ func restCost(p Plan) float64 {
 	for _, sound := range p.Tracks.Sounds() {
 		ms := float64(millis(p, sound))
 		if !p.Tracks.Copies(sound) {
-			sum += ms * rates[p.Request.Audio.Codec.Encoder] / 1e9
+			sum += encodeCost(p, sound)
 		}
 		if p.MeasuresLoudness(p.Tracks) {
 			sum += ms * loudnessCost
 		}
 	}
 	return sum
+}
+
+// encodeCost returns the cost of encoding an audio track. [rates] are for two channels.
+func encodeCost(p Plan, sound media.Stream) float64 {
+	pairs := float64(max(2, p.Audio.ChannelsOf(sound))) / 2
+	return float64(millis(p, sound)) * pairs * rates[p.Request.Audio.Codec.Encoder] / 1e9
 }
 
 // rateOf returns the learned rate of the video encoder, or else the built-in one.

@@ -1,0 +1,169 @@
+package plan
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// ReadsExtract reports whether [encode.Encoder.Audio] may read an extract of the input, which lacks
+// the video data and the cues. It is pure.
+func (p Plan) ReadsExtract() bool {
+	return (p.Input.Container == media.Matroska || p.Input.Container == media.WebM) && p.Format.Kind == media.Video &&
+		!p.IsTrimmed() && !p.Input.IsSpliced() && !slices.ContainsFunc(p.Tracks.Subtitles(), Track.IsCaptions)
+}
+
+// ExtractBytes returns a generous estimate of the size of that extract. That of a damaged or unusual
+// file may be as large as the file.
+func (p Plan) ExtractBytes() int64 {
+	const (
+		head        = media.VideoProbeBytes + 32<<20 // what FFmpeg probes, chapters and tags
+		attachment  = 32 << 20
+		videoRate   = 100_000 // bits per second of the headers of frames
+		bitmapsRate = 200_000
+	)
+	bytes := float64(head)
+	for _, s := range p.Input.Streams {
+		switch {
+		case s.Cover || s.Type == "attachment":
+			bytes += attachment
+		case s.Type == "video":
+			bytes += videoRate / 8 * p.Input.Duration
+		case s.Type == "audio":
+			bytes += highestBitrate(s) / 8 * p.Input.Duration
+		default:
+			bytes += bitmapsRate / 8 * p.Input.Duration
+		}
+	}
+	return int64(min(bytes, 1.01*float64(p.Input.Size)+1<<20))
+}
+
+// highestBitrate returns the bits per second that an audio track is unlikely to exceed, with its headers.
+func highestBitrate(sound media.Stream) float64 {
+	channels := float64(cmp.Or(sound.Channels, 8))
+	switch {
+	case sound.BitRate > 0 && !strings.HasPrefix(sound.Profile, "DTS-HD"): // which may report only its core
+		return 1.25*float64(sound.BitRate) + 50_000
+	case slices.Contains([]string{"aac", "ac3", "eac3", "mp2", "mp3", "opus", "vorbis"}, sound.Codec):
+		return 320_000 * channels
+	}
+	return 32 * channels * float64(cmp.Or(sound.SampleRate, 48_000))
+}
+
+// A SoundPiece is a part of an audio track that one task encodes.
+type SoundPiece struct {
+	Track    int     // stream index
+	From, To int     // AAC frames of the output; To == 0: until the end
+	Cost     float64 // expected CPU seconds
+}
+
+// Sizing of sound pieces.
+const (
+	minSoundsCost    = 4.0  // CPU seconds of all tracks below which one task encodes them
+	minSoundCost     = 10.0 // CPU seconds below which a track is not split further
+	soundShare       = 8    // a piece should take at most 1/soundShare of the mesh's time
+	maxTrackPieces   = 8
+	maxSoundPieces   = 48
+	maxTracksInPiece = 24   // FFmpeg keeps a file open for each
+	leastGain        = 0.05 // share by which one more piece must shorten all pieces
+)
+
+// SoundPieces divides the encoded audio into pieces, in the order of tracks and time. It returns nil if one task should encode
+// all of it, because that is not what the mesh waits for. rate and slots are as for [Plan.Split]. It is pure.
+func (p Plan) SoundPieces(rate float64, slots []int) []SoundPiece {
+	sounds := p.Tracks.EncodedSounds()
+	if !p.AllowsSoundPieces() || len(sounds) == 0 || len(sounds) > maxTracksInPiece {
+		return nil
+	}
+	all, serial := splitter{slots: slots}.allSlots(), 0.0
+	for _, sound := range sounds {
+		serial += p.soundWork(sound).pieceCost(1)
+	}
+	meshTime := (costOf(p, rate).film + serial) / float64(all)
+	spare := meshTime
+	if len(slots) > 1 { // segments start during the upload, and audio after it
+		spare /= 2
+	}
+	if serial < minSoundsCost || serial <= spare {
+		return nil
+	}
+	most := max(1, min(maxTrackPieces, min(maxSoundPieces, all)/len(sounds)))
+	var pieces []SoundPiece
+	for _, sound := range sounds {
+		w, n := p.soundWork(sound), 1
+		for n < most && w.pieceCost(n) > meshTime/soundShare && w.pieceCost(n+1) >= minSoundCost && w.pieceCost(n+1) < (1-leastGain)*w.pieceCost(n) {
+			n++
+		}
+		pieces = append(pieces, w.pieces(sound.Index, n)...)
+	}
+	if len(pieces) == 1 {
+		return nil
+	}
+	return pieces
+}
+
+// AllowsSoundPieces reports whether the encoded audio tracks can be joined from pieces.
+func (p Plan) AllowsSoundPieces() bool {
+	return p.ReadsExtract() && p.Audio.Codec.Encoder == spec.AAC.Encoder && (p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
+		p.SizeMB == 0 && !p.MeasuresLoudness(p.Tracks) && p.RecordingEnd() == 0 && len(p.Findings.Mended) == 0 &&
+		!slices.ContainsFunc(p.Tracks.Sounds(), func(sound media.Stream) bool { return sound.Merged > 0 })
+}
+
+// RestCostWithPieces returns the expected CPU seconds of [encode.Encoder.Audio] if it joins pieces.
+func (p Plan) RestCostWithPieces() float64 {
+	const perTrack = 0.001 // CPU seconds to copy and check a second of audio
+	return StartCost + perTrack*p.Input.Duration*float64(len(p.Tracks.Sounds()))
+}
+
+// A soundWork is what a whole audio track takes.
+type soundWork struct {
+	frames         float64 // of the output
+	decode, encode float64 // CPU seconds
+}
+
+// decodeRates maps a codec to the CPU seconds that decoding and filtering a second of 5.1 at 48 kHz takes.
+var decodeRates = map[string]float64{"ac3": 0.002, "dts": 0.005, "truehd": 0.022, "mlp": 0.022}
+
+func (p Plan) soundWork(sound media.Stream) soundWork {
+	const usualRate, losslessDTS, highestRate = 0.003, 0.015, 96_000
+	seconds, decode := float64(millis(p, sound))/1000, cmp.Or(decodeRates[sound.Codec], usualRate)
+	if sound.Profile == "DTS-HD MA" {
+		decode = losslessDTS
+	}
+	return soundWork{
+		frames: seconds * float64(min(p.Audio.SampleRateOf(sound), highestRate)) / ffmpeg.AACPacketSamples,
+		decode: seconds * decode * float64(sound.Channels*sound.SampleRate) / (6 * 48_000),
+		encode: encodeCost(p, sound),
+	}
+}
+
+// reach returns a measure of how far n pieces of equal cost get. Every piece decodes from the start of
+// the track, so each is shorter than the one before by the same factor.
+func (w soundWork) reach(n int) float64 {
+	return 1 - math.Pow(w.encode/(w.decode+w.encode), float64(n))
+}
+
+// pieceCost returns the CPU seconds of each of n pieces.
+func (w soundWork) pieceCost(n int) float64 {
+	if w.decode == 0 {
+		return StartCost
+	}
+	return StartCost + w.decode/w.reach(n)
+}
+
+func (w soundWork) pieces(track, n int) []SoundPiece {
+	all := make([]SoundPiece, n)
+	for i := range all {
+		all[i].Track, all[i].Cost = track, w.pieceCost(n)
+		if i > 0 {
+			all[i].From = int(w.frames * w.reach(i) / w.reach(n))
+			all[i-1].To = all[i].From
+		}
+	}
+	return all
+}
