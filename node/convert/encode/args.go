@@ -14,6 +14,7 @@ func outputArgs(a attempt) []string {
 	args = append(args, a.tagsInput()...)
 	args = append(args, coverInput(a)...)
 	args = append(args, subtitleInputs(a)...)
+	args = append(args, joinedInputs(a)...)
 	args = append(args, videoStreamArgs(a)...)
 	args = append(args, nonVideoArgs(a)...)
 	args = append(args, "-dn", "-threads", strconv.Itoa(a.encoderThreads(a.Threads)))

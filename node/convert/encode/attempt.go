@@ -30,6 +30,7 @@ type attempt struct {
 	read          sourceData
 	times         []media.TrackTimes // by stream index; may be nil
 	subtitleFiles map[int]string     // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
+	joined        map[int]string     // stream index -> the file with the encoded track; see [Encoder.joinSounds]
 	fed           bool               // the audio changes its format, so it comes from a feeder
 
 	// The current pass, and what earlier ones have measured.

@@ -20,7 +20,7 @@ func audioArgs(a attempt) []string {
 	}
 	var args []string
 	for i, sound := range a.tracks.Sounds() {
-		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) {
+		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) || a.joined[sound.Index] != "" {
 			args = append(args, "-c"+at, "copy")
 		} else {
 			args = append(args, audioTrackArgs(a, at, sound)...)

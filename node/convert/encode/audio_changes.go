@@ -25,6 +25,7 @@ func (p *passes) run(ctx context.Context, a attempt) (plan.Tracks, error) {
 	if !errors.Is(err, ffmpeg.ErrFormatChanged) {
 		return a.tracks, err
 	}
+	a.joined = nil // the feeder decodes all tracks
 	seen, err := p.survey(ctx, a)
 	if err != nil {
 		return a.tracks, err

@@ -3,7 +3,8 @@
 // # Segments
 //
 // Many nodes can encode one video at once. [Encoder.Segment] encodes a segment from a sparse file that has only
-// the bytes listed by [plan.Plan.SegmentSpans]. [Encoder.Audio] encodes everything but the video.
+// the bytes listed by [plan.Plan.SegmentSpans]. [Encoder.Audio] encodes everything but the video, or joins
+// audio from the pieces of [Encoder.Sound].
 // [Encoder.Assemble] joins the results without encoding, and has every timestamp verified. The rules are:
 //   - A segment is decoded from the keyframe at or before its first frame, also if the GOP is open.
 //   - Timestamps stay whole ticks of the input's time base from packet to segment. Only the output
@@ -38,4 +39,5 @@ type Task struct {
 	Score    bool              // measure the SSIM of the video, even without a target
 	Replaces bool              // the output may replace the input
 	Findings plan.Findings     // of earlier tries
+	Sounds   []SoundFile       // in order; [Encoder.Audio] joins those that make up a track, instead of encoding it
 }

@@ -69,7 +69,7 @@ func audioMapArgs(a attempt) []string {
 	heard, _ := a.plan.MainAudio()
 	var args, dispositions []string
 	for i, sound := range a.tracks.Sounds() {
-		args = append(args, "-map", ffmpeg.StreamSpec(sound))
+		args = append(args, "-map", a.soundSpec(sound))
 		switch at := "-disposition:a:" + strconv.Itoa(i); {
 		case (len(a.tracks.Sounds()) > 1 || a.plan.AudioLanguages != "") && sound.Index == heard.Index:
 			dispositions = append(dispositions, at, "+default")

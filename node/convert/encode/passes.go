@@ -3,8 +3,10 @@ package encode
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"os"
+	"slices"
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -116,6 +118,7 @@ func (p *passes) fitSize(ctx context.Context, a attempt, begin float64) error {
 // encode writes the output. Its progress starts at the fraction begin.
 func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 	m := p.encoder.invocation(a, outputArgs(a))
+	m.Inputs, p.report.JoinedSounds = slices.AppendSeq(m.Inputs, maps.Values(a.joined)), len(a.joined)
 	_, err := p.pass(ctx, a, m, func(now ffmpeg.Progress) ffmpeg.Progress {
 		now.Fraction = begin + (1-begin)*now.Fraction
 		return now

@@ -18,6 +18,8 @@ type Report struct {
 	Lowered float64      // decibels by which audio above full scale was lowered
 	Output  media.Info   // probe result of a complete output
 
+	JoinedSounds int // audio tracks that were joined from [Task.Sounds]
+
 	// Checking is the time spent on comparing output and input, without probing the output, which
 	// every new file needs.
 	Checking time.Duration

@@ -91,7 +91,11 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		tried, styles, err := e.rewriteSubtitles(ctx, a, in)
 		work := passes{encoder: e, progress: progress}
 		if err == nil {
+			tried.joined = e.joinSounds(ctx, tried)
 			tried.tracks, err = work.run(ctx, tried)
+			for _, path := range tried.joined {
+				e.runner.Discard(path)
+			}
 		}
 		report := work.report
 		report.Copied, report.copiedSounds = a.tracks.Copied(), a.tracks.CopiedSounds()
@@ -101,6 +105,11 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		}
 		if err == nil {
 			err = e.check(ctx, tried, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in}, &report)
+		}
+		if err != nil && ctx.Err() == nil && len(tried.joined) > 0 {
+			e.runner.Logger().InfoContext(ctx, "encoding the audio without its pieces", "err", err)
+			a.Sounds = nil
+			continue
 		}
 		less, why := fallback(tried, err)
 		if why.Code == "" || ctx.Err() != nil {
