@@ -27,3 +27,22 @@ func UploadName(ctx context.Context, upload string) string {
 	}
 	return upload
 }
+
+// A Route says how temporary data travels. The node that stores it always keeps a copy.
+type Route struct {
+	Home   string // gets the second copy. Readers ask another node first, because its line also carries the input and the result
+	Single bool   // there is no second copy
+}
+
+type routeKey struct{}
+
+// WithRoute returns a context whose temporary data takes that route.
+func WithRoute(ctx context.Context, r Route) context.Context {
+	return context.WithValue(ctx, routeKey{}, r)
+}
+
+// RouteOf returns the route of a context, or the zero Route.
+func RouteOf(ctx context.Context) Route {
+	r, _ := ctx.Value(routeKey{}).(Route)
+	return r
+}

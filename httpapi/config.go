@@ -52,6 +52,10 @@ type Config struct {
 	Streams    Streams                    // converts what browsers cannot play directly; nil: no streaming
 	Imports    func() error               // returns why this node cannot accept uploads; checked before the first byte; nil: it always can
 	Room       func() uint64              // returns the size in bytes of the largest file that currently fits in the mesh; nil: unknown
+	OwnRoom    func() uint64              // is like Room for this node's disk
+
+	// BeginEarly lets conversions begin on an unfinished upload that ends with tail, or returns how long that must be. Nil: they cannot.
+	BeginEarly func(ctx context.Context, u state.Upload, name string, tail io.Reader) (longer int64, err error)
 
 	CheckConversion func(state.Conversion) error // validates a format and its options without an input; may be nil
 

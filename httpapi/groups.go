@@ -47,6 +47,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Extension:   a.extension,
 		Queued:      a.metrics.jobs.Inc,
 		Ready:       cfg.Mesh.Ready,
+		Nodes:       cfg.Mesh.Nodes,
 		Plan:        cfg.PlanConversion,
 		AsPreset:    cfg.AsPreset,
 		CheckRule:   cfg.CheckRule,
@@ -62,7 +63,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Env: env, Items: a.items, Downloads: a.playback.For, State: cfg.State, Proposer: cfg.Proposer, Mesh: cfg.Mesh, Peers: cfg.Peers,
 		Store: cfg.Uploads, OpenBlob: cfg.Blobs.Open, MaxUpload: cfg.MaxUpload, Room: cfg.Room, Imports: cfg.Imports,
 		Apart: cfg.Apart, MayWait: cfg.MayWait, Examine: cfg.Examine, Leads: a.isLeader, Imported: a.metrics.uploads.Inc,
-		Arrive: cfg.Arrive, Import: cfg.Library.Import,
+		Arrive: cfg.Arrive, Import: cfg.Library.Import, OwnRoom: cfg.OwnRoom, BeginEarly: cfg.BeginEarly,
 	})
 	if err != nil {
 		return nil, err

@@ -68,6 +68,7 @@ type Config struct {
 	TrashKeep    time.Duration // how long deleted items can be restored; negative: no trash
 	MaxDuration  time.Duration // longest song or film that this node imports
 	MetricsToken string        // bearer token required by /metrics and /sd; none if empty
+	LocalFiles   string        // for a node without others that runs for one command: folder for [Node.LocalFiles], which are then its only inputs
 	Page         string        // web directory of malla's source to serve the web interface from; the embedded copy if empty
 
 	// Given lists the flags that were set explicitly, without dashes. If it is nil, those that

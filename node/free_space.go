@@ -5,7 +5,11 @@ import (
 	"math"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
+	"malla/blobs"
 	"malla/blobs/replica"
+	"malla/cluster/state"
 	"malla/httpapi"
 )
 
@@ -13,6 +17,34 @@ import (
 func (n *Node) freeSpace() uint64 {
 	s := n.settings()
 	return meshFreeSpace(n.Nodes(), s.Copies, Ack(s.Ack), n.cfg.Reserve)
+}
+
+// ownFreeSpace returns how many bytes this node's disk may still take.
+func (n *Node) ownFreeSpace() uint64 {
+	free, _, err := n.chunks.Free()
+	if err != nil {
+		return math.MaxUint64 // the write itself reports the reason
+	}
+	return uint64(free)
+}
+
+// resultFits returns an error if there is no space for a temporary result of at least that size, and for its parts.
+func (n *Node) resultFits(input blobs.Ref, result, parts int64) error {
+	if n.local != nil {
+		return n.local.CheckSpace(input, result, parts)
+	}
+	need, most := uint64(2*result+parts), uint64(0) // it is written, and then stored
+	for _, k := range n.Nodes() {
+		if k.DiskTotal == 0 || !isAlive(k) {
+			return nil // it may have the space
+		}
+		most = max(most, k.DiskFree)
+	}
+	if need > most {
+		return state.Errorf(state.Full, "making the result needs at least %s of free space on one node, and none has more than %s: free some, or add a node",
+			humanize.Bytes(need), humanize.Bytes(most))
+	}
+	return nil
 }
 
 // reserveOn returns how many bytes to leave free on a disk of the given size: the configured value,

@@ -17,18 +17,20 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
-	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
-	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
+	"node/arriving":         {"blobs", "cluster/state"},
+	"node/localfiles":       {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
+	"node":                  {"node/arriving", "node/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
+	"node/cli":              {"node", "node/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
+	"node/library/sidecar":  {"node/media"},                                                                                                           // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/pipeline":         {"cluster/state"},
 	"node/library/naming":   {},
-	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                                                                // blobs only for Ref
-	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                                                                          // media for which subtitles are text; what a user may do, for all protocols: nothing of them
-	"node/filefilter":       {"node/library/classify"},                                                                                                                                                                                                        // what of a folder belongs into a library, for commands and nodes
-	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                                                                // it serves the bytes itself: televisions do not come to httpapi
-	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                         // the first of the ways to it
-	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
+	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                                                                                 // blobs only for Ref
+	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                                                                                           // media for which subtitles are text; what a user may do, for all protocols: nothing of them
+	"node/filefilter":       {"node/library/classify"},                                                                                                                                                                                                                         // what of a folder belongs into a library, for commands and nodes
+	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                                                                                 // it serves the bytes itself: televisions do not come to httpapi
+	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                                          // the first of the ways to it
+	"node/ingest":           {"node/arriving", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/rules": {"cluster/state", "node/library", "node/convert", "node/pipeline",
 		"node/convert/note", "node/convert/plan", "node/convert/proof", "node/convert/spec", "node/ingest", "node/media"}, // to judge replacements
@@ -123,10 +125,10 @@ var mayImport = map[string][]string{
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/worker": {"node/rules", "node/convert/proof", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
-		"node/sparse", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
+		"node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"httpapi/api", // for the form of a dry run
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
-		"node/ingest", "cluster/state", "cluster/tracing"},
+		"node/ingest", "blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/stream": {"node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse",

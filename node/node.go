@@ -40,6 +40,7 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/dlna"
+	"malla/node/arriving"
 	"malla/node/convert"
 	"malla/node/convert/encode"
 	"malla/node/convert/worker"
@@ -48,6 +49,7 @@ import (
 	"malla/node/folders"
 	"malla/node/ingest"
 	"malla/node/joining"
+	"malla/node/localfiles"
 	"malla/node/lockout"
 	"malla/node/metadata"
 	"malla/node/offline"
@@ -98,6 +100,7 @@ type Node struct {
 	metadata    *metadata.Fetcher
 	files       *inplace.Store // files in this node's served folders
 	folders     *folders.Folders
+	local       *localfiles.Files // nil without [Config].LocalFiles
 	writeback   *writeback.Buffer
 	dlna        *dlna.Server
 	server      *http.Server
@@ -282,7 +285,11 @@ func (n *Node) openBlobs() error {
 	if err != nil {
 		return err
 	}
-	n.files = inplace.New(folders.Private(n.cfg.Data))
+	private := folders.Private(n.cfg.Data)
+	if n.cfg.LocalFiles != "" { // its only user may read whatever it can
+		private = func(string) bool { return false }
+	}
+	n.files = inplace.New(private)
 
 	n.peers = &peers{state: n.state, cluster: n.cluster, link: n.link, self: n.id}
 	n.replica, err = replica.New(replica.Config{
@@ -344,7 +351,8 @@ func (n *Node) openWork() error {
 		Now:      n.cluster.Now,
 		Logger:   n.log,
 	}
-	lib.Arrivals, lib.Alive = &n.arrivals, n.peers.alive
+	lib.Node, lib.Arrivals, lib.Alive = n.id, &n.arrivals, n.peers.alive
+	lib.Arriving = arriving.Uploads{State: n.state, Blobs: n.replica}
 	var encoder *encode.Encoder
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
 		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
@@ -373,14 +381,18 @@ func (n *Node) openWork() error {
 		return err
 	}
 	n.planner = convert.New(convert.Config{
-		State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder,
+		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder, Fits: n.resultFits,
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log,
 	})
 	work := worker.Config{
-		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads,
+		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: lib.Arriving,
 		Describe: ingest.Describe, Recall: ingest.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
 		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
 		Workers: n.peers.workers, Memory: n.memory, Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
+	}
+	if n.cfg.LocalFiles != "" {
+		n.local = localfiles.Open(localfiles.Config{Dir: n.cfg.LocalFiles, Store: n.files, State: n.state, Import: n.importer.ImportUpload})
+		work.Local = n.local
 	}
 	if runner != nil {
 		work.FFmpeg = encoder
@@ -475,6 +487,8 @@ func (n *Node) openAPI() error {
 		Imports:        n.importer.CanImport,
 		Passwords:      n.cfg.Passwords,
 		Room:           n.freeSpace,
+		OwnRoom:        n.ownFreeSpace,
+		BeginEarly:     n.importer.BeginEarly,
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,
 		TooFew:         n.replica.Uncopied,
@@ -727,6 +741,9 @@ func (n *Node) Kill() {
 	n.link.Close()
 	n.life.close() // the remaining components send nothing
 }
+
+// LocalFiles returns the files that the node converts in place, or nil without [Config].LocalFiles.
+func (n *Node) LocalFiles() *localfiles.Files { return n.local }
 
 // Name returns the node's name in the mesh.
 func (n *Node) Name() string { return n.name }

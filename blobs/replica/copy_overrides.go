@@ -85,6 +85,9 @@ func (m members) wanted(ref blobs.Ref) (copies, home int) {
 	if !uneven {
 		return m.copies, -1
 	}
+	if own.Single && !m.zoned {
+		return 1, -1
+	}
 	if own.Temporary {
 		return min(m.copies, blobs.TempCopies), -1
 	}
@@ -100,4 +103,21 @@ func (m members) wanted(ref blobs.Ref) (copies, home int) {
 		return min(own.N, m.notDraining), -1
 	}
 	return own.N, home
+}
+
+// firstHolders returns the indexes of the nodes that hold a temporary chunk whatever placement says. In a mesh with
+// zones there are none, because there the copies must be in different zones.
+func (m members) firstHolders(ref blobs.Ref, most int, skip func(node int) bool) (first []int) {
+	if m.zoned {
+		return nil
+	}
+	for _, node := range m.overrides.all()[ref].First {
+		if node == "" {
+			continue
+		}
+		if i := m.index(node); i >= 0 && len(first) < most && !skip(i) && !slices.Contains(first, i) {
+			first = append(first, i)
+		}
+	}
+	return first
 }

@@ -139,6 +139,9 @@ func (r *Replica) fetch(ctx context.Context, w fetchRequest) (blobs.Chunk, error
 func (r *Replica) fetchInto(ctx context.Context, m members, w fetchRequest) (blobs.Chunk, error) {
 	origins, _ := originsOf(ctx)
 	near, far := m.readers(w.ref, origins)
+	if len(near) > 1 && near[0] == blobs.RouteOf(ctx).Home && origins == nil {
+		near[0], near[1] = near[1], near[0]
+	}
 	paused := false
 	if w.copy && m.policy.Paused {
 		all := len(near) + len(far)

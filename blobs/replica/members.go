@@ -21,6 +21,7 @@ type members struct {
 	absent      bool         // nodes that already have chunks may still join
 	places      *blobs.Placement
 	zone        string          // of this node
+	zoned       bool            // the nodes are in several zones
 	liveZones   map[string]bool // zones with a live node
 	policy      ZonePolicy
 }
@@ -69,6 +70,7 @@ func (r *Replica) members() members {
 	for i, p := range m.nodes {
 		all[i] = p.Holder
 		m.counting[i] = m.counts(p)
+		m.zoned = m.zoned || p.Zone != m.nodes[0].Zone
 	}
 	m.places = blobs.NewPlacement(all)
 	return m
@@ -122,9 +124,15 @@ type lacksFunc func(node int, ref blobs.Ref) bool
 // counts for the chunks it already has; otherwise they would move away and back forever.
 func (m members) holders(dst []int, ref blobs.Ref, lacks lacksFunc) []int {
 	copies, home := m.wanted(ref)
-	return m.places.First(dst, ref, copies, func(i int) bool {
-		return i == home || !m.counting[i] || m.nodes[i].Full && lacks(i, ref)
-	})
+	skip := func(i int) bool { return i == home || !m.counting[i] || m.nodes[i].Full && lacks(i, ref) }
+	first := m.firstHolders(ref, copies, skip)
+	if first == nil {
+		return m.places.First(dst, ref, copies, skip)
+	}
+	if dst = append(dst, first...); len(first) == copies {
+		return dst
+	}
+	return m.places.First(dst, ref, copies-len(first), func(i int) bool { return skip(i) || slices.Contains(first, i) })
 }
 
 // holds reports whether this node should store the chunk, ignoring full disks.

@@ -26,15 +26,18 @@ func (r *Replica) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 	if ref.IsProvisional() {
 		return r.openProvisional(ctx, ref)
 	}
-	if r.cfg.InPlace != nil && r.cfg.InPlace(ref) {
-		ctx = context.WithValue(ctx, originsKey{}, func() []string { _, origins := r.cfg.Describe(ref); return origins })
-	}
+	ctx = r.withOrigins(ctx, ref)
 	m, err := r.manifestToRead(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
+	return r.OpenChunks(ctx, m.Chunks, m.Size), nil
+}
+
+// OpenChunks is like [Replica.Open] for chunks that have no manifest yet, with size bytes in all.
+func (r *Replica) OpenChunks(ctx context.Context, chunks []blobs.Ref, size int64) blobs.Reader {
 	ctx, cancel := context.WithCancel(ctx)
-	return &reader{r: r, manifest: m, ctx: ctx, cancel: cancel, index: -1, width: 1}, nil
+	return &reader{r: r, manifest: blobs.Manifest{Size: size, Chunks: chunks}, ctx: ctx, cancel: cancel, index: -1, width: 1}
 }
 
 // manifestToRead is like [Replica.Manifest], but derives the manifest of a small blob if that saves
@@ -55,6 +58,14 @@ func (r *Replica) manifestToRead(ctx context.Context, ref blobs.Ref) (blobs.Mani
 // originsKey is a context key that marks the read of a file that exists only in served folders. This
 // node only caches its chunks, even if placement makes it a holder.
 type originsKey struct{}
+
+// withOrigins returns the context in which to read a blob.
+func (r *Replica) withOrigins(ctx context.Context, ref blobs.Ref) context.Context {
+	if r.cfg.InPlace == nil || !r.cfg.InPlace(ref) {
+		return ctx
+	}
+	return context.WithValue(ctx, originsKey{}, func() []string { _, origins := r.cfg.Describe(ref); return origins })
+}
 
 // originsOf returns the nodes that have the file being read, if it exists only in served folders.
 func originsOf(ctx context.Context) (origins []string, inPlace bool) {
@@ -167,7 +178,7 @@ func (b *reader) Seek(off int64, whence int) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if off != b.pos {
+	if off < b.pos || off > b.pos+prefetchAfter { // a reader that skips a little still needs the next chunk
 		b.sequential = 0
 	}
 	b.pos = off
@@ -399,6 +410,11 @@ func (r *Replica) link(ctx context.Context, chunks []blobs.Ref, dst string) ([]s
 		}
 	}
 	return nil, err
+}
+
+// LinkChunk creates dst as a hard link to a chunk of a blob. The caller must not write to it.
+func (r *Replica) LinkChunk(ctx context.Context, blob, chunk blobs.Ref, dst string) error {
+	return r.linkChunk(r.withOrigins(ctx, blob), chunk, dst)
 }
 
 // linkChunk creates a hard link to a chunk. A chunk that this node does not hold is fetched into

@@ -133,9 +133,13 @@ type replication struct {
 }
 
 func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.Ref) *replication {
-	m := r.members()
+	m, route := r.members(), blobs.RouteOf(ctx)
+	routed := upload == blobs.TempUpload && !m.zoned
 	if upload == blobs.TempUpload {
 		m.copies = min(m.copies, blobs.TempCopies)
+	}
+	if routed && route.Single {
+		m.copies = 1
 	}
 	sp := &replication{
 		r: r, upload: upload, ref: ref, m: m, zones: map[string]bool{},
@@ -151,7 +155,11 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	}
 	sp.needZones = m.zonesToAck()
 	sp.need = m.acks(r.target.Load().ack) - sp.here
-	for i, id := range m.writers(ref) {
+	writers := m.writers(ref)
+	if routed {
+		writers = moveToFront(moveToFront(writers, route.Home), m.self)
+	}
+	for i, id := range writers {
 		if id == m.self {
 			continue
 		}
@@ -166,6 +174,15 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	// The replication outlives the request, but not the Replica.
 	sp.ctx, sp.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return sp
+}
+
+// moveToFront makes a node the first, if it is in the list.
+func moveToFront(nodes []string, node string) []string {
+	if i := slices.Index(nodes, node); i > 0 {
+		copy(nodes[1:], nodes[:i])
+		nodes[0] = node
+	}
+	return nodes
 }
 
 // A push is the transfer of the chunk to one node.

@@ -83,7 +83,7 @@ func (r *Replica) Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, err
 	m, small := deriveManifest(blob)
 	if !small {
 		var err error
-		if m, err = r.Manifest(ctx, blob.Ref); err != nil {
+		if m, err = r.Manifest(r.withOrigins(ctx, blob.Ref), blob.Ref); err != nil {
 			return nil, err
 		}
 	}

@@ -5,18 +5,21 @@ import (
 	"encoding"
 	"encoding/binary"
 	"hash"
+	"sync"
 )
 
 // Each byte of an upload is hashed twice: for its chunk and for the whole file. The x86 SHA
 // extensions spend most of their time waiting for the previous round, and both hashes see the same
 // blocks, so interleaving them on one core makes the second hash cost only a few percent. This
-// makes an upload to a single node 1.3 times as fast.
+// makes an upload to a single node 1.3 times as fast. Without those extensions, each hash gets a core.
 
 const (
 	blockSize = sha256.BlockSize
 	// minDualHash is the input size above which interleaving outweighs the cost of copying the hash
 	// states.
 	minDualHash = 4 << 10
+	// minParallelHash is the input size above which a second core outweighs the cost of waking it.
+	minParallelHash = 64 << 10
 	// A hash state, as crypto/sha256 marshals it, consists of a magic string, eight words, the
 	// partial block, and the big-endian byte count.
 	stateMagic = "sha\x03"
@@ -72,8 +75,15 @@ func writeBoth(a, b hash.Hash, p []byte) {
 			p = p[n:]
 		}
 	}
+	if len(p) < minParallelHash {
+		a.Write(p)
+		b.Write(p)
+		return
+	}
+	var other sync.WaitGroup
+	other.Go(func() { b.Write(p) })
 	a.Write(p)
-	b.Write(p)
+	other.Wait()
 }
 
 // writeBlocksBoth writes p to both hashes up to the last block boundary and returns the number of bytes

@@ -138,6 +138,7 @@ func (p *planner) place(k *state.Task) *candidate {
 	if k.Kind == state.Assembly {
 		shares = p.segmentShares(k.Job, shares)
 	}
+	shares = p.preferData(k, shares, rule, need)
 	staysNear := slices.ContainsFunc(shares, func(s Share) bool { return s.Near && p.willServe(p.byID[s.Node], rule, need) })
 	for _, s := range shares {
 		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 && (s.Near || !staysNear) {

@@ -156,6 +156,9 @@ func (t *tx) endAttempt(k *Task, j *Job, e attemptEnd) {
 	changed := *j
 	changed.Modified = t.index
 	jobs.put(t, &changed)
+	if _, arriving := t.view().UploadOf(j); arriving {
+		t.openStage(j.ID)
+	}
 }
 
 // keepLogs is how many attempts of a task keep their FFmpeg output.

@@ -223,6 +223,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"GiveLibrary": decodeAs[GiveLibrary],
 	"EraseUser":   decodeAs[EraseUser],
 
+	"SetEarlyInput":     decodeAs[SetEarlyInput],
 	"AddTempFile":       decodeAs[AddTempFile],
 	"ChooseCRF":         decodeAs[ChooseCRF],
 	"RedoParts":         decodeAs[RedoParts],

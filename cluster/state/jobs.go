@@ -57,9 +57,10 @@ type Conversion struct {
 	Priority Priority
 	Name     string // of the output; empty: derived from the input's
 
-	Temporary bool // see [Job]
-	Key       string
-	Estimate  bool
+	Temporary  bool // see [Job]
+	Key        string
+	Estimate   bool
+	KeepsParts bool
 
 	Preset      *Preset         // saved by a user; instead of Purpose
 	Metadata    json.RawMessage // see [Job]
@@ -115,6 +116,10 @@ type Job struct {
 	Verdict *Verdict `json:"verdict,omitempty"` // of its last task
 
 	Avoid []NodeID `json:"avoid,omitempty"` // nodes that get its segments only if there are no others; since [FilmLevel]
+
+	// Of temporary jobs, since [FilmLevel].
+	Home       NodeID `json:"home,omitempty"`        // the node that the client talks to; it gets the parts, and joins them
+	KeepsParts bool   `json:"keeps_parts,omitempty"` // until its result is deleted, instead of a second copy of that
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -237,6 +242,8 @@ type AddJob struct {
 	Key       string `json:"key,omitempty"`
 
 	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
+	Home        NodeID `json:"home,omitempty"`
+	KeepsParts  bool   `json:"keeps_parts,omitempty"`
 
 	// Since [AutomationLevel].
 	Metadata    json.RawMessage `json:"metadata,omitempty"`
@@ -249,7 +256,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if slices.ContainsFunc(c.Tasks, func(n NewTask) bool { return n.Memory != 0 }) || len(c.NoteDetails) > 0 {
+	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts {
 		return FilmLevel
 	}
 	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
@@ -273,6 +280,10 @@ func (c AddJob) add(t *tx) (string, error) {
 	m, err := t.convertible(c.Owner, c.Media, c.Album)
 	if f, ok := t.view().TempFile(c.Owner, c.Media); ok && c.Temporary {
 		m, err = new(f.AsMedia()), nil
+	}
+	early, begunEarly := t.view().EarlyInput(c.Owner, c.Media)
+	if begunEarly && c.Temporary {
+		m, err = &early, nil
 	}
 	if err != nil {
 		return "", err
@@ -300,6 +311,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
 		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
+		Home: c.Home, KeepsParts: c.KeepsParts,
 	}
 	if c.Rule != "" {
 		if err := t.startRuleJob(j, m); err != nil {
@@ -331,6 +343,9 @@ func (c AddJob) add(t *tx) (string, error) {
 		k := n.task(j, i, c.At)
 		k.Video = n.Kind == Convert && j.Input.Content.Kind == "video" && t.view().Level() >= DurableLevel
 		tasks.put(t, k)
+	}
+	if begunEarly || slices.ContainsFunc(c.Tasks, NewTask.preparesAudio) {
+		t.openStage(j.ID)
 	}
 	return string(c.ID), nil
 }
@@ -379,7 +394,7 @@ func (t *tx) jobOf(owner UserID, id JobID) (*Job, error) {
 
 // RetryJob queues a failed or canceled job again. Finished tasks are not repeated if their output
 // is still stored. It fails with Conflict if the job is in another state, or if its input is gone
-// or no longer shared with Owner.
+// or no longer shared with Owner. A finished job that has kept its parts joins them again.
 type RetryJob struct {
 	ID    JobID     `json:"id"`
 	Owner UserID    `json:"owner"`
@@ -394,7 +409,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if old.State != Failed && old.State != Canceled {
+	if old = t.reopen(old); old.State != Failed && old.State != Canceled {
 		return "", Errorf(Conflict, "only a job that failed or was canceled can be tried again")
 	}
 	if old.Rule != "" {

@@ -68,7 +68,7 @@ func (t *tx) failIfNoQuota(k *Task, at time.Time) bool {
 func (t *tx) failIfOverQuota(j *Job, at time.Time) bool {
 	sum := int64(0)
 	for k := range tasks.Each(t.records, "job", key(string(j.ID))) {
-		if k.Output != nil {
+		if k.Output != nil && !k.Kind.PreparesAudio() {
 			sum += k.Output.Blob.Size
 		}
 	}

@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -21,29 +22,38 @@ func (k TaskKind) Measures() bool { return k == FirstPass || k == Sample || k ==
 
 // Completes reports whether a task of this kind is the last of its job.
 func (k TaskKind) Completes() bool {
-	return k != Segment && k != Audio && k != FirstPass && k != Sample
+	return k != Segment && k != FirstPass && k != Sample && k.audioStep() == 0
 }
+
+// audioStep returns the place of a kind among the tasks that make everything but the video, from 1. It is 0 for others.
+func (k TaskKind) audioStep() int { return 1 + slices.Index([]TaskKind{Extract, AudioPiece, Audio}, k) }
+
+// PreparesAudio reports whether only the [Audio] task uses the output of this kind.
+func (k TaskKind) PreparesAudio() bool { return k == Extract || k == AudioPiece }
 
 func (n NewTask) needsStages() bool {
 	return n.Kind.Measures() || n.Stage != 0 || n.Start != 0 || n.Seconds != 0 || n.Slots != 0
 }
 
 // openStage queues the tasks of a job's earliest unfinished stage, and blocks later ones. The assembly
-// waits for all other tasks. Nothing else waits for the audio.
+// waits for all other tasks. The audio has steps of its own, for which no other task waits.
 func (t *tx) openStage(id JobID) {
 	all := collect(tasks.Each(t.records, "job", key(string(id))))
-	current, unfinished := math.MaxInt, false
+	current, step, unfinished := math.MaxInt, math.MaxInt, false
 	for _, k := range all {
 		if k.Kind == Assembly || k.State == Finished || k.State == Dropped {
 			continue
 		}
-		if unfinished = true; k.Kind != Audio {
+		if unfinished = true; k.Kind.audioStep() == 0 {
 			current = min(current, k.Stage)
+		} else {
+			step = min(step, k.Kind.audioStep())
 		}
 	}
+	upload, arriving := t.view().UploadOf(jobs.Get(t.records, "id", key(string(id))))
 	for _, k := range all {
 		want := Waiting
-		if k.Stage > current || k.Kind == Assembly && unfinished {
+		if k.Stage > current || k.Kind.audioStep() > step || k.Kind == Assembly && unfinished || arriving && k.lacksBytes(&upload) {
 			want = Blocked
 		}
 		if k.State != want && (k.State == Blocked || k.State == Waiting) {

@@ -23,6 +23,10 @@ const (
 	FirstPass TaskKind = "first_pass" // measures the complexity of a segment
 	Sample    TaskKind = "sample"     // measures the size and quality of a few seconds
 	Estimate  TaskKind = "estimate"   // predicts the result from the samples, and ends the job without output
+
+	// Since [FilmLevel]. They come before [Audio], in this order.
+	Extract    TaskKind = "extract"     // copies all of the input but the video
+	AudioPiece TaskKind = "audio_piece" // encodes a time range of one audio track
 )
 
 // A TaskState is the stage of a task: Waiting, then Assigned to a node, then Finished. A task
@@ -82,7 +86,10 @@ type Task struct {
 	Slots    int         `json:"slots,omitempty"`   // of an estimate: how many would share the conversion
 	Measured Measurement `json:"measured,omitzero"`
 
-	Memory int64 `json:"memory,omitempty"` // expected peak bytes, 0 if unknown; since [FilmLevel]
+	// Since [FilmLevel].
+	Memory int64 `json:"memory,omitempty"` // expected peak bytes, 0 if unknown
+	Track  int   `json:"track,omitempty"`  // stream index of an audio piece, whose From and To are audio frames
+	Awaits int64 `json:"awaits,omitempty"` // bytes of an [EarlyInput] that must have arrived
 }
 
 // A Usage is the resource usage of an attempt.
@@ -132,13 +139,19 @@ type NewTask struct {
 	Seconds float64 `json:"seconds,omitempty"`
 	Slots   int     `json:"slots,omitempty"`
 	Memory  int64   `json:"memory,omitempty"`
+	Track   int     `json:"track,omitempty"`
+	Awaits  int64   `json:"awaits,omitempty"`
 }
+
+func (n NewTask) preparesAudio() bool { return n.Kind.PreparesAudio() }
+
+func (n NewTask) needsFilmLevel() bool { return n.Memory != 0 || n.Awaits != 0 || n.preparesAudio() }
 
 func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 	k := &Task{
 		ID: n.ID, Job: j.ID, Owner: j.Owner, Priority: j.Priority, Kind: n.Kind, Seq: seq, From: n.From, To: n.To,
 		Cost: n.Cost, Class: n.Class, Needs: n.Needs, State: Waiting, Created: j.Created, NotBefore: at,
-		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots, Memory: n.Memory,
+		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots, Memory: n.Memory, Track: n.Track, Awaits: n.Awaits,
 	}
 	if n.Kind == Assembly || n.Stage > 0 {
 		k.State = Blocked
@@ -303,7 +316,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 		}
 		return string(k.ID), nil
 	}
-	t.dropParts(j.ID)
+	defer t.placeResult(&j, k, c.Media)
 	done.Output = nil // the item references the output from now on
 	tasks.put(t, done)
 	j.Measured, j.Verdict = c.Measured, c.Verdict

@@ -21,6 +21,11 @@ type TempFile struct {
 	From      JobID     `json:"from,omitempty"` // the job that made it
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at"`
+
+	// Since [FilmLevel].
+	Node   NodeID `json:"node,omitempty"`   // that received or made it, and keeps a copy
+	Home   NodeID `json:"home,omitempty"`   // see [Job]; it has the second copy
+	Single bool   `json:"single,omitempty"` // it has one copy, and its job keeps the parts
 }
 
 // AsMedia returns the file in the form that conversions and downloads read.
@@ -55,18 +60,36 @@ type AddTempFile struct {
 	Uploads []string  `json:"uploads,omitempty"` // whose reserved space it takes over
 	Upload  string    `json:"-"`                 // ID of the upload, which yields only one file
 	At      time.Time `json:"at"`
+
+	// Since [FilmLevel].
+	Node     NodeID    `json:"node,omitempty"`    // that received it
+	Confirms blobs.Ref `json:"confirms,omitzero"` // the provisional blob of an [EarlyInput] that has proved right
 }
 
-func (AddTempFile) level() int { return DurableLevel }
+func (c AddTempFile) level() int {
+	if c.Node != "" || !c.Confirms.IsZero() || c.Content.Blob.Ref.IsProvisional() {
+		return FilmLevel
+	}
+	return DurableLevel
+}
 
 func (c AddTempFile) request() string { return AddMedia{Upload: c.Upload}.request() }
 
 func (c AddTempFile) apply(t *tx) (string, error) {
+	for _, id := range c.Uploads {
+		if u, _ := t.view().Upload(id); u.Early != nil {
+			if u.Early.Content.Blob.Ref == c.Confirms {
+				t.completeEarlyJobs(&u, c.ID, c.Content)
+			}
+			t.dropEarlyInput(&u, uploadDiffers)
+			uploads.put(t, &u)
+		}
+	}
 	t.endUploads(c.Uploads)
 	if err := t.checkByteQuota(c.Owner, c.Content.Blob.Size); err != nil {
 		return "", err
 	}
-	return string(c.ID), t.addTempFile(TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At})
+	return string(c.ID), t.addTempFile(TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At, Node: c.Node})
 }
 
 func (t *tx) addTempFile(f TempFile) error {
@@ -101,8 +124,11 @@ func (c RemoveTempFiles) apply(t *tx) (string, error) {
 	return "", nil
 }
 
-// dropTempFile also drops the segments of the file's failed jobs, which cannot be retried without it.
+// dropTempFile also drops the parts that it was joined from, and those of its failed jobs, which cannot be retried without it.
 func (t *tx) dropTempFile(f *TempFile) {
+	if f.Single {
+		t.dropParts(f.From)
+	}
 	for j := range jobs.Each(t.records, "temporary", tempInputKey(f.Owner, f.Content.Blob)) {
 		if j.State == Failed && j.Input.Media == f.ID {
 			t.dropParts(j.ID)
@@ -151,6 +177,12 @@ func (t *tx) dropTemporary() {
 			t.endJob(j, Canceled, "backups have no temporary files", j.CreatedAt)
 		}
 		t.dropParts(j.ID)
+	}
+	for _, old := range collect(t.view().Uploads()) {
+		if u := *old; u.Early != nil {
+			u.Early = nil
+			uploads.put(t, &u)
+		}
 	}
 }
 

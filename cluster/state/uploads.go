@@ -19,6 +19,8 @@ type Upload struct {
 
 	Resumable *Resumable `json:"resumable,omitempty"` // nil if it is sent in one request, and before ArrivalLevel
 	Released  bool       `json:"released,omitempty"`  // no longer counts, and is kept only so that its client can query it
+
+	Early *EarlyInput `json:"early,omitempty"` // nil unless jobs may begin on it
 }
 
 // Resumable is what a node needs to continue an upload.
@@ -55,7 +57,7 @@ var uploads = table[Upload]{Table: memdb.Table[Upload]{
 	Sums: map[string]func(*Upload) (string, int64){
 		"bytes": func(u *Upload) (string, int64) { return key(string(u.Owner)), u.Size },
 	},
-}}
+}, blobsOf: (*Upload).referencedBlobs}
 
 // An Arrival is stored content that is about to be imported as a file.
 type Arrival struct {
@@ -110,7 +112,7 @@ func (c BeginUpload) apply(t *tx) (string, error) {
 	case old != nil && old.Owner != c.Owner:
 		return "", Errorf(Conflict, "another user has an upload with that id")
 	case old != nil:
-		u.Begun, u.Resumable = old.Begun, old.Resumable
+		u.Begun, u.Resumable, u.Early = old.Begun, old.Resumable, old.Early
 		if err := t.checkByteQuota(c.Owner, c.Size-old.Size); err != nil {
 			return "", err
 		}
@@ -167,7 +169,11 @@ func (c SaveUpload) apply(t *tx) (string, error) {
 		now.Chunks, now.Stored, now.Hash, u.Size, u.Released = nil, 0, nil, 0, true
 	}
 	u.Resumable = &now
+	if now.Stored < was.Stored || int64(c.Keep) < was.Stored/blobs.ChunkSize { // other bytes may take the place of those that were read
+		t.dropEarlyInput(&u, uploadDiffers)
+	}
 	uploads.put(t, &u)
+	t.advanceEarlyJobs(&u)
 	return c.ID, nil
 }
 
@@ -197,6 +203,7 @@ func (c RemoveUpload) apply(t *tx) (string, error) {
 	case !u.Resumable.handledBy(c.Node, c.Generation):
 		return "", errUploadMoved
 	default:
+		t.dropEarlyInput(new(*u), uploadEnded)
 		uploads.drop(t, u)
 		return "", nil
 	}
@@ -219,6 +226,7 @@ func (t *tx) endUploads(ids []string) {
 	for _, id := range ids {
 		if u, known := t.view().Upload(id); u.Resumable != nil {
 			u.Size, u.Released = 0, true
+			t.dropEarlyInput(&u, uploadEnded)
 			uploads.put(t, &u)
 		} else if known {
 			uploads.drop(t, &u)

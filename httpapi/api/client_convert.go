@@ -57,7 +57,11 @@ func (c *Client) convertOnce(ctx context.Context, ask ConvertRequest) (answer Co
 		return answer, fmt.Errorf("write the request: %w", err)
 	}
 	header := http.Header{"Accept": {"application/json"}, "Content-Type": {"application/json"}, IdempotencyHeader: {ask.IdempotencyKey}}
-	err = c.receive(ctx, request{method: http.MethodPost, path: "/convert", header: header, body: body}, &answer)
+	path := "/convert"
+	if ask.KeepParts {
+		path += "?keep_parts=true"
+	}
+	err = c.receive(ctx, request{method: http.MethodPost, path: path, header: header, body: body}, &answer)
 	return answer, err
 }
 

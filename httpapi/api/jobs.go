@@ -136,6 +136,7 @@ type ConvertRequest struct {
 	Repeated bool            `json:"repeated,omitempty"` // fail if the mesh cannot remember the Idempotency-Key yet, instead of ignoring it
 
 	IdempotencyKey string `json:"-"` // for the header; empty: a random one
+	KeepParts      bool   `json:"-"` // for the query parameter keep_parts, which older nodes ignore
 }
 
 // Output is one result that a ConvertRequest asks for.

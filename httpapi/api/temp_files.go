@@ -44,6 +44,7 @@ type KnownInput struct {
 	Size      int64  `json:"size_bytes"`
 	SHA256    string `json:"sha256"`
 	Temporary bool   `json:"temporary,omitempty"` // it is not in the library
+	Served    bool   `json:"served,omitempty"`    // it is in an external folder, and goes offline with its node
 }
 
 // TempFilePath returns the path of a temporary file.
@@ -57,8 +58,17 @@ func (c *Client) TempFiles(ctx context.Context) ([]TempFile, error) {
 
 // FindInputs returns the caller's files that have one of the sizes.
 func (c *Client) FindInputs(ctx context.Context, sizes []int64) ([]KnownInput, error) {
+	return c.findInputs(ctx, "", sizes)
+}
+
+// FindAllInputs is like [Client.FindInputs], and also returns files in external folders.
+func (c *Client) FindAllInputs(ctx context.Context, sizes []int64) ([]KnownInput, error) {
+	return c.findInputs(ctx, "?served=true", sizes)
+}
+
+func (c *Client) findInputs(ctx context.Context, query string, sizes []int64) ([]KnownInput, error) {
 	var found KnownInputs
-	err := c.call(ctx, http.MethodPost, "/convert/inputs", InputSearch{sizes}, &found)
+	err := c.call(ctx, http.MethodPost, "/convert/inputs"+query, InputSearch{sizes}, &found)
 	return found.Files, err
 }
 

@@ -40,6 +40,8 @@ type digest struct {
 	Item    string `json:"item,omitempty"` // ID of the file in the library
 	Gone    bool   `json:"gone,omitempty"` // the last run did not see the file
 
+	Samples string `json:"samples,omitempty"` // instead of SHA256; see [digest.withSum]
+
 	// A folder has only these.
 	Folder uint64 `json:"folder,omitempty"` // see [localFolder]
 	As     string `json:"as,omitempty"`     // its library path

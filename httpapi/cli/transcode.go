@@ -51,6 +51,7 @@ the command uses only this machine.
 // A TempNode is a node that runs for one command.
 type TempNode struct {
 	URL, Token string
+	Files      LocalFiles            // nil: sources are uploaded to it
 	Resumed    bool                  // it has the data of an earlier command
 	Stop       func(keep bool) error // keep: leave its data for the next command with that key
 }
@@ -62,7 +63,7 @@ const addMachines = `No server is configured, so only this machine encodes. To a
 
 // Run converts the source.
 func (c TranscodeCmd) Run(env *Env) (err error) {
-	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true, Estimate: c.Estimate}
+	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true, Estimate: c.Estimate, KeepParts: true}
 	if ask.Options, err = conversionOptions(c.Flags, c.Option); err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 		if failed != nil {
 			return fmt.Errorf("start a temporary node: %w", failed)
 		}
-		s.Client, t.alone = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true
+		s.Client, t.alone, t.local = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true, node.Files
 		defer func() {
 			unused := node.Resumed && (err != nil || c.Estimate || c.DryRun) // this command may not have got to the earlier work
 			if left, failed := s.TempFiles(env.ctx); failed == nil && len(left) == 0 {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,6 +29,10 @@ type transcodeFile struct {
 	source digest
 	input  api.KnownInput
 	reused bool // the mesh had the input already
+
+	sourceSum func() (digest, error) // of a source that is read in place
+	early     headStart
+	rejoins   int // how often the segments may still be joined again
 
 	outdated  bool // see [transcodeFile.isOutdated]
 	fullAudio bool // see [transcodeFile.hasFullAudio]
@@ -49,11 +54,12 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	job, err := f.attempt(ctx)
 	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
 	switch {
-	case failed() && f.reused && job.SegmentsDone > 0:
-		if f.restoreInput(ctx) {
+	case failed() && f.reused && job.SegmentsDone > 0 && !f.input.Served:
+		if f.local == nil && f.restoreInput(ctx) {
 			job, err = f.attempt(ctx)
 		}
-	case statusOf(err) == http.StatusNotFound, errors.Is(err, errResultGone), failed() && f.reused:
+	case statusOf(err) == http.StatusNotFound, errors.Is(err, errResultGone), failed() && f.reused,
+		f.input.Served && job.ID == "" && statusOf(err) >= http.StatusConflict:
 		f.release(ctx, job)
 		job, err = f.attempt(ctx)
 	}
@@ -82,7 +88,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 // restoreInput sends the source again, in case the mesh has lost some of it. The first input stays,
 // because the finished segments belong to it.
 func (f *transcodeFile) restoreInput(ctx context.Context) bool {
-	again, err := f.upload(ctx)
+	again, err := f.upload(ctx, false)
 	return err == nil && f.session.DeleteTempFile(ctx, again.ID) == nil
 }
 
@@ -98,21 +104,48 @@ func (f *transcodeFile) awaitSpace(ctx context.Context) {
 	}
 }
 
+// request returns the request to convert an input of the mesh.
+func (f *transcodeFile) request(input string) api.ConvertRequest {
+	ask := f.ask
+	_, ask.Key = f.records.place(f.to)
+	ask.InputFile = input
+	return ask
+}
+
+// mostRejoins is how often the segments of a film are joined again.
+const mostRejoins = 3
+
 func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 	if err := f.provideInput(ctx); err != nil {
 		return job, err
 	}
-	ask := f.ask
-	_, ask.Key = f.records.place(f.to)
-	ask.InputFile = f.input.ID
-	queued, err := persist(ctx, func() (api.Converting, error) { return f.session.Convert(ctx, ask) })
-	for err == nil && !job.Ended() {
-		if job, err = persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, queued.JobID, 1) }); err != nil {
+	queued, err := persist(ctx, func() (api.Converting, error) { return f.session.Convert(ctx, f.request(f.input.ID)) })
+	if err != nil {
+		return job, err
+	}
+	f.dropEarly(ctx, queued.JobID)
+	for f.rejoins = mostRejoins; ; f.rejoins-- {
+		if job, err = f.finish(ctx, queued.JobID); !errors.Is(err, errResultAway) {
+			return job, err
+		}
+		if _, err := persist(ctx, func() (any, error) { return nil, f.session.Retry(ctx, job.ID) }); err != nil {
+			f.rejoins = 1 // it has not kept its parts, so wait for the result
+		}
+	}
+}
+
+// finish waits for a job, and saves its result.
+func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err error) {
+	for looked := time.Now(); err == nil && !job.Ended(); {
+		if job, err = persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, id, 1) }); err != nil {
 			break
 		}
 		f.report.encoding(f.transcodePair, job)
 		if err = f.checkSource(ctx); job.InputSHA256 != f.source.SHA256 {
 			err = errSourceChanged
+		}
+		if err == nil && f.input.Served && !job.Ended() && time.Since(looked) > 3*time.Second {
+			looked, err = time.Now(), f.replaceServed(ctx)
 		}
 	}
 	switch {
@@ -124,6 +157,8 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 		return job, nil
 	case job.Result == nil:
 		return job, errResultGone
+	case job.Segments == 0:
+		f.rejoins = 0
 	}
 	f.fullAudio = f.hasFullAudio(job)
 	err = f.save(ctx, *job.Result)
@@ -133,11 +168,26 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 	return job, err
 }
 
+// replaceServed uploads the source if the node that serves its twin can no longer read that. The job then finds the
+// same chunks in the mesh.
+func (f *transcodeFile) replaceServed(ctx context.Context) error {
+	known, err := f.session.FindAllInputs(ctx, []int64{f.source.Size})
+	if err != nil || slices.Contains(known, f.input) {
+		return nil
+	}
+	f.report.noticeOnce("The node that serves a file is offline, or no longer has it. Uploading it instead.")
+	input, err := f.upload(ctx, false)
+	if err == nil {
+		f.input = input
+	}
+	return withoutPath(err)
+}
+
 // checkSource returns an error if the source is not what the mesh got. One that was only removed, as
 // with a memory card, is no reason to waste the encode.
 func (f *transcodeFile) checkSource(ctx context.Context) error {
 	now, _ := statFile(f.from)
-	if now == (digest{}) {
+	if now == (digest{}) || f.local != nil && now == f.source {
 		return nil
 	}
 	if !f.source.describes(ctx, f.from) {
@@ -149,6 +199,9 @@ func (f *transcodeFile) checkSource(ctx context.Context) error {
 
 // provideInput finds the source in the mesh, or uploads it.
 func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
+	if f.local != nil {
+		return f.provideLocally(ctx)
+	}
 	lanes := int64(1)
 	if f.size >= 8*largeFile {
 		lanes = uploadLanes
@@ -163,13 +216,17 @@ func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
 	hash := sync.OnceValues(func() (string, error) { return hashFile(ctx, f.from) })
 	go hash() // during the upload, so that the disk is read once
 	f.report.transferring(f.transcodePair, "reading", 0, 0)
+	if len(f.candidates) == 1 && f.size >= earlyFile && !f.reused {
+		f.beginEarly(ctx, f.candidates[0].ID)
+	}
 	for _, known := range f.candidates {
 		if sum, _ := hash(); sum == known.SHA256 && !f.reused {
 			f.input, f.reused = known, true
 		}
 	}
 	if !f.reused {
-		if f.input, err = f.upload(ctx); err != nil {
+		f.dropEarly(ctx, "")
+		if f.input, err = f.upload(ctx, f.size >= earlyFile && !f.ask.Estimate && !f.dry); err != nil {
 			return withoutPath(err)
 		}
 	}
@@ -177,7 +234,8 @@ func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
 	return withoutPath(err)
 }
 
-func (f *transcodeFile) upload(ctx context.Context) (api.KnownInput, error) {
+// upload sends the source. With early, its conversion begins meanwhile.
+func (f *transcodeFile) upload(ctx context.Context, early bool) (api.KnownInput, error) {
 	file, err := os.Open(f.from)
 	if err != nil {
 		return api.KnownInput{}, err
@@ -187,22 +245,32 @@ func (f *transcodeFile) upload(ctx context.Context) (api.KnownInput, error) {
 		return api.KnownInput{}, errors.New("is empty")
 	}
 	ctx, fail := context.WithCancelCause(ctx)
+	defer f.early.running.Wait()
 	defer fail(nil)
+	begin := func(location string) {
+		if early && location != "" {
+			f.early.running.Go(func() { f.convertDuringUpload(ctx, file, location, func(err error) { fail(&readError{err}) }) })
+		}
+	}
 	up := api.File{Name: filepath.Base(f.from), Body: sourceReader{file, fail}, Size: f.source.Size, Temporary: true}
 	up.Progress = func(sent int64) { f.report.transferring(f.transcodePair, "uploading", sent, up.Size) }
+	remember := func(string) {}
+	up.Started = func(location string) {
+		up.Location = location
+		remember(location)
+		begin(location)
+	}
 	if key := fmt.Sprint("transcode ", f.session.server, " ", cacheKey(f.from), " ", cacheKey(f.to), " ", f.source); f.uploads != nil &&
 		!f.alone && up.Size >= largeFile {
 		up.Location = f.uploads.location(key)
-		up.Started = func(location string) {
-			up.Location = location
-			_ = f.uploads.remember(key, location) // otherwise it is sent again
-		}
+		remember = func(location string) { _ = f.uploads.remember(key, location) } // otherwise it is sent again
 		defer func() {
 			if !api.Transient(err) && !errors.Is(err, context.Canceled) {
 				_ = f.uploads.remember(key, "")
 			}
 		}()
 	}
+	begin(up.Location)
 	m, err := persist(ctx, func() (api.Media, error) { return f.session.UploadFile(ctx, up) })
 	if unread, ok := errors.AsType[*readError](context.Cause(ctx)); ok {
 		err = unread.error
@@ -238,6 +306,7 @@ func (f *transcodeFile) release(ctx context.Context, job api.Job) {
 	if job.ID != "" && !job.Ended() && f.session.Cancel(ctx, job.ID) != nil {
 		job, _ = f.session.Job(ctx, job.ID) // it may have finished just now
 	}
+	f.dropEarly(ctx, job.ID)
 	var deleting sync.WaitGroup
 	remove := func(id string) {
 		f.deletedAt.Store(time.Now().Unix())
@@ -249,6 +318,8 @@ func (f *transcodeFile) release(ctx context.Context, job api.Job) {
 	if f.input.Temporary {
 		remove(f.input.ID)
 	}
-	deleting.Wait()
+	if deleting.Wait(); f.local != nil {
+		f.local.Remove(f.to)
+	}
 	f.input, f.reused, f.candidates = api.KnownInput{}, false, nil
 }

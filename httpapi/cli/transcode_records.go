@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -108,12 +109,46 @@ func (r *transcodeRecords) duplicates(ctx context.Context, path string, sources 
 // have changed.
 func (d digest) describes(ctx context.Context, path string) bool {
 	now, _ := statFile(path)
-	if d.SHA256 == "" || now.Size != d.Size {
+	if d.SHA256 == "" && d.Samples == "" || now.Size != d.Size {
 		return false
 	}
 	if now.Written == d.Written && (d.Changed == 0 || now.Changed == d.Changed) {
 		return true
 	}
+	if d.SHA256 == "" { // samples can only tell a new owner, name or mount from an edit of the tags
+		sum, err := sampleFile(path, d.Size)
+		return err == nil && sum == d.Samples && now.Written == d.Written
+	}
 	sum, err := hashFile(ctx, path)
 	return err == nil && sum == d.SHA256
+}
+
+// mostHashed is the size in bytes above which a file is not read only for its record.
+const mostHashed = 128 << 20
+
+// withSum returns d with the hash of the file, or with that of some samples if it is large.
+func (d digest) withSum(ctx context.Context, path string) (_ digest, err error) {
+	if d.Size > mostHashed {
+		d.Samples, err = sampleFile(path, d.Size)
+	} else {
+		d.SHA256, err = hashFile(ctx, path)
+	}
+	return d, err
+}
+
+// sampleFile hashes the start and the end of a large file, and evenly spaced parts between them.
+func sampleFile(path string, size int64) (string, error) {
+	const samples, length = 16, 128 << 10
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	sum := sha256.New()
+	for i := range int64(samples) {
+		if _, err := io.Copy(sum, io.NewSectionReader(f, i*(size-length)/(samples-1), length)); err != nil {
+			return "", err
+		}
+	}
+	return fmt.Sprintf("%x", sum.Sum(nil)), nil
 }

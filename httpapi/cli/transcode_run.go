@@ -25,6 +25,8 @@ type transcoder struct {
 	recipe    string
 	overwrite bool
 	alone     bool // the node ends with the command
+	dry       bool
+	local     LocalFiles // nil unless the node reads the sources itself
 	records   *transcodeRecords
 	uploads   *uploads
 	report    *transcodeReport
@@ -52,7 +54,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 	t := &transcoder{
 		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose+c.savedOptions, string(ask.Options)), overwrite: c.Overwrite,
 		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
-		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions,
+		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions, dry: c.DryRun,
 	}
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
@@ -140,14 +142,14 @@ func stopsAll(err error) bool {
 
 // findInputs returns the files in the mesh that may be equal to the sources, by size.
 func (t *transcoder) findInputs(ctx context.Context, batch []*transcodeFile) (map[int64][]api.KnownInput, error) {
-	if len(batch) == 0 {
+	if len(batch) == 0 || t.local != nil {
 		return nil, nil
 	}
 	var sizes []int64
 	for _, f := range batch {
 		sizes = append(sizes, f.size)
 	}
-	found, err := persist(ctx, func() ([]api.KnownInput, error) { return t.session.FindInputs(ctx, sizes) })
+	found, err := persist(ctx, func() ([]api.KnownInput, error) { return t.session.FindAllInputs(ctx, sizes) })
 	bySize := map[int64][]api.KnownInput{}
 	for _, one := range found {
 		bySize[one.Size] = append(bySize[one.Size], one)

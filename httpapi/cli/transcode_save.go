@@ -1,15 +1,18 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
@@ -61,7 +64,7 @@ func (e *saveError) Unwrap() error { return e.error }
 func (f *transcodeFile) save(ctx context.Context, result api.TempFile) error {
 	err := f.writeResult(ctx, result)
 	switch {
-	case err == nil, errors.Is(err, errSourceChanged), statusOf(err) != 0:
+	case err == nil, errors.Is(err, errSourceChanged), errors.Is(err, errResultGone), errors.Is(err, errResultAway), statusOf(err) != 0:
 		return err
 	case files.IsDiskFull(err):
 		return &saveError{fmt.Errorf("cannot write %s: %w: free %s there", f.to, withoutPath(err), size(result.Size))}
@@ -74,11 +77,16 @@ func (f *transcodeFile) writeResult(ctx context.Context, result api.TempFile) er
 	if err != nil {
 		return err
 	}
-	defer part.Close()
+	defer func() { part.Close() }()
 	if f.replaces != nil && f.replaces.Mode().IsRegular() {
 		_ = part.Chmod(f.replaces.Mode().Perm() | 0o600) // a private file stays private, where the disk has permissions
 	}
-	if err = f.download(ctx, result, part); err == nil {
+	if f.local != nil {
+		part, err = f.takeLocalResult(ctx, result, part)
+	} else {
+		err = f.download(ctx, result, part)
+	}
+	if err == nil {
 		err = f.commit(ctx, result, part)
 	}
 	if err != nil {
@@ -115,8 +123,14 @@ func createPart(destination string) (*os.File, error) {
 func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part *os.File) error {
 	h, at := sha256.New(), int64(0)
 	progress := func(at, size int64) { f.report.transferring(f.transcodePair, "downloading", at, size) }
+	var away time.Time // since when the mesh has answered that it cannot read the result
 	_, err := persist(ctx, func() (_ any, err error) {
 		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress)
+		if status := statusOf(err); status < http.StatusInternalServerError && status != http.StatusGone {
+			away = time.Time{}
+		} else if away = cmp.Or(away, time.Now()); f.rejoins > 0 && (time.Since(away) > resultPatience || !api.Transient(err)) {
+			err = errResultAway
+		}
 		return nil, err
 	})
 	if err != nil {
@@ -125,8 +139,16 @@ func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part 
 	if err := files.Sync(part); err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return err
 	}
+	if f.local != nil { // its node has compared the file's times
+		return nil
+	}
 	return verify(api.Media{SHA256: result.SHA256}, h)
 }
+
+// errResultAway means that the only copy of a result is gone with its node. Its segments can be joined again.
+var errResultAway = errors.New("the node with the result is offline")
+
+const resultPatience = 5 * time.Second
 
 // commit gives a complete download its name, unless the source or the destination has changed.
 func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *os.File) error {
@@ -144,6 +166,14 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		return errors.New("another program has written it meanwhile")
 	}
 	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
+	if f.local != nil {
+		if output, err = output.withSum(ctx, part.Name()); err != nil {
+			return err
+		}
+		if summed, err := f.sourceSum(); err == nil && f.checkSource(ctx) == nil {
+			f.source = summed
+		}
+	}
 	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output, FullAudio: f.fullAudio}
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))

@@ -169,7 +169,7 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	if err := c.View().CheckTempFiles(); ask.Temporary && err != nil {
 		return nil, err
 	}
-	common := state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate}
+	common := state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate, KeepsParts: ask.Temporary && c.Query("keep_parts") == "true"}
 	if common.Priority, err = c.priority(ask.Priority); err != nil {
 		return nil, err
 	}
@@ -228,14 +228,17 @@ func renamed(err error, name func(field string) string) error {
 
 // input finds the file to convert.
 func (c call) input(file string, temporary bool) (state.Media, error) {
-	f, ok := c.View().TempFile(c.UserID(), state.MediaID(file))
+	m, ok := c.View().EarlyInput(c.UserID(), state.MediaID(file))
+	if f, is := c.View().TempFile(c.UserID(), state.MediaID(file)); is {
+		m, ok = f.AsMedia(), true
+	}
 	switch {
 	case !ok:
 		return c.Library().Item(file)
 	case !temporary:
 		return state.Media{}, state.InvalidField("temporary", "must be true, because the input is a temporary file")
 	}
-	return f.AsMedia(), nil
+	return m, nil
 }
 
 // convertOne queues a job, unless an earlier request with the same idempotency key has.

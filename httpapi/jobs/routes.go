@@ -25,6 +25,7 @@ type Server struct {
 	Missing   func(needs uint64) string // why no node takes a task with these needs; may be nil
 
 	// These may be nil.
+	Nodes       func() []api.NodeStatus
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
@@ -64,6 +65,7 @@ func (s *Server) Routes() endpoint.Group {
 					"For several files or outputs, the response has `jobs`.",
 				With: with{
 					openapi.Header(api.IdempotencyHeader, "For 24 hours, the same request with this key returns the same jobs"),
+					openapi.Query("keep_parts", "`true`, with `temporary`: a result that was joined from segments has one copy. If its node fails, retry the job", ""),
 				},
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)},
 				Gives: api.Converting{},
@@ -136,7 +138,8 @@ func (s *Server) Routes() endpoint.Group {
 			Doc: doc{
 				ID:   "retryJob",
 				Text: "Retry a conversion",
-				More: "Fails with 409 if the file belongs to another user and is no longer shared with you.",
+				More: "Fails with 409 if the file belongs to another user and is no longer shared with you. " +
+					"A completed conversion with `keep_parts` joins its segments again, and gets a new result.",
 			},
 		},
 		{
@@ -189,6 +192,7 @@ func (s *Server) Routes() endpoint.Group {
 				ID:    "findInputs",
 				Text:  "Find your files by size",
 				More:  "If the `sha256` also matches, convert that file instead of uploading yours.",
+				With:  with{openapi.Query("served", "`true`: also files in external folders whose node is online", "")},
 				Takes: api.InputSearch{Sizes: []int64{1764044}},
 				Gives: api.KnownInputs{},
 			},

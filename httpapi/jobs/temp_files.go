@@ -12,7 +12,7 @@ import (
 // tempFileOf returns a temporary file in API form.
 func tempFileOf(f *state.TempFile) api.TempFile {
 	return api.TempFile{
-		ID: string(f.ID), Name: f.Name, Size: f.Content.Blob.Size, SHA256: f.Content.Blob.SHA256.String(),
+		ID: string(f.ID), Name: f.Name, Size: f.Content.Blob.Size, SHA256: f.Content.Blob.Checksum(),
 		JobID: string(f.From), URL: api.TempFilePath(string(f.ID)), ExpiresAt: api.WireTime(f.ExpiresAt),
 	}
 }
@@ -81,7 +81,7 @@ func (c call) deleteTempFile() error {
 }
 
 // findInputs lists the caller's own files of the given sizes. Those of other users would reveal what
-// they have, and those in served folders go offline with their node.
+// they have. Those in served folders go offline with their node, so only clients that can cope with that get them.
 func (c call) findInputs() error {
 	var ask api.InputSearch
 	if err := c.ReadLongJSON(&ask, maxConvertJSON); err != nil {
@@ -97,9 +97,19 @@ func (c call) findInputs() error {
 	for _, size := range ask.Sizes {
 		sizes[size] = true
 	}
+	online := map[state.NodeID]bool{}
+	if c.Query("served") == "true" && c.Nodes != nil {
+		for _, n := range c.Nodes() {
+			online[state.NodeID(n.ID)] = n.State == "alive"
+		}
+	}
+	readable := func(m *state.Media) bool {
+		s, _ := view.Source(m.Source)
+		return !m.External() || online[s.Node] && s.AwayAt.IsZero() && m.MissingAt == 0
+	}
 	add := func(m *state.Media, temporary bool) {
-		if b := m.Content.Blob; sizes[b.Size] && m.Within == nil && !m.External() && view.CheckIntact(m) == nil {
-			found.Files = append(found.Files, api.KnownInput{ID: string(m.ID), Size: b.Size, SHA256: b.SHA256.String(), Temporary: temporary})
+		if b := m.Content.Blob; sizes[b.Size] && m.Within == nil && !m.Unhashed() && readable(m) && view.CheckIntact(m) == nil {
+			found.Files = append(found.Files, api.KnownInput{ID: string(m.ID), Size: b.Size, SHA256: b.SHA256.String(), Temporary: temporary, Served: m.External()})
 		}
 	}
 	for f := range view.TempFilesOf(c.UserID()) {

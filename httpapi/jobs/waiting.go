@@ -1,6 +1,10 @@
 package jobs
 
-import "malla/cluster/state"
+import (
+	"time"
+
+	"malla/cluster/state"
+)
 
 // WaitingReasons returns a function that says why no node can run a job, or "". It remembers the
 // nodes' encoders, so use it for one answer only.
@@ -18,6 +22,9 @@ func (s *Server) WaitingReasons(view *state.View) func(*state.Job) string {
 				known[k.Needs] = s.Missing(k.Needs)
 			}
 			return known[k.Needs] // all tasks of a job need the same
+		}
+		if u, arriving := view.UploadOf(j); arriving && s.Env.Now().Sub(u.Resumable.Updated) > 2*time.Minute {
+			return "The upload of the file has stopped. Run the same command again to continue it."
 		}
 		return ""
 	}

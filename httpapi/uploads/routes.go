@@ -139,6 +139,21 @@ func (s *Server) tusRoutes() endpoint.Group {
 			},
 		},
 		{
+			Method: "PUT",
+			Path:   "/files/:id/tail",
+			Right:  auth.User,
+			Scope:  auth.Upload,
+			Handle: s.handle((*call).putTail),
+			Doc: doc{
+				ID:   "sendTail",
+				Text: "Let a conversion begin during an upload",
+				More: "For an MKV or MP4 film that is being uploaded with `temporary`. The body is its end, up to 64 MiB; 4 MiB are usually enough. " +
+					"The response waits for the start of the upload. It is 409 if the film has no usable index.",
+				Takes: openapi.Body{Kind: "application/octet-stream"},
+				Gives: api.EarlyInput{},
+			},
+		},
+		{
 			Method: "DELETE",
 			Path:   "/files/:id",
 			Right:  auth.User,

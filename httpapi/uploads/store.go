@@ -31,6 +31,18 @@ func (s *Server) checkSpace(size int64) error {
 	return nil
 }
 
+// checkOwnSpace is like checkSpace for this node, which keeps a copy of a temporary file.
+func (s *Server) checkOwnSpace(size int64) error {
+	if s.OwnRoom == nil || size <= 0 {
+		return nil
+	}
+	if room := s.OwnRoom(); uint64(size) > room {
+		return state.Errorf(state.Full, "this file needs %s of free space on the node that receives it, which has %s: free some, or use another node with --server",
+			humanize.Bytes(uint64(size)), humanize.Bytes(room))
+	}
+	return nil
+}
+
 // checkCanImport returns an error if this node cannot accept uploads.
 func (s *Server) checkCanImport() error {
 	if s.Imports == nil {

@@ -75,6 +75,9 @@ func (c *call) resumable() error {
 	if err := c.checkSpace(size); size <= c.MaxUpload && err != nil {
 		return err
 	}
+	if err := c.checkOwnSpace(size); c.temporary && c.R().Method == http.MethodPost && size <= c.MaxUpload && err != nil {
+		return err
+	}
 	if c.isSingleRequestUpload(size) {
 		return c.importSingleRequest(size)
 	}

@@ -5,6 +5,7 @@ package uploads
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"sync"
 	"time"
@@ -31,12 +32,15 @@ type Config struct {
 	OpenBlob  func(context.Context, blobs.Ref) (blobs.Reader, error)
 	MaxUpload int64
 	Room      func() uint64
+	OwnRoom   func() uint64
 	Imports   func() error
 	Apart     func() time.Duration
 	MayWait   func() bool
 	Examine   func(context.Context, state.Arrival) error
 	Leads     func() bool // whether this node is the leader
 	Imported  func()      // counts a new file
+
+	BeginEarly func(ctx context.Context, u state.Upload, name string, tail io.Reader) (longer int64, err error)
 
 	// Arrive adds a stored upload to a library. If it is nil, Import does.
 	Arrive func(context.Context, state.Arrival) (state.Media, uint64, error)

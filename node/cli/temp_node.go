@@ -16,6 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/cli"
 	"malla/node"
+	"malla/node/localfiles"
 )
 
 // StartTempNode starts a node in this process that only this machine can reach. Its data is in the
@@ -43,21 +44,37 @@ func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
 			return n.Close()
 		}
 		n.Kill()
-		return os.RemoveAll(dir)
+		return removeTempNode(dir)
 	}
 	token, err := startAndSignIn(ctx, n, cfg.Data)
 	if err != nil {
 		return cli.TempNode{}, errors.Join(err, stop(true))
 	}
-	return cli.TempNode{URL: n.URL(), Token: token, Resumed: missing == nil, Stop: stop}, nil
+	return cli.TempNode{URL: n.URL(), Token: token, Files: localFiles{n.LocalFiles()}, Resumed: missing == nil, Stop: stop}, nil
 }
+
+// removeTempNode removes all that a stopped node has written.
+func removeTempNode(dir string) error {
+	localfiles.RemoveResults(tempNodeConfig(filepath.Join(dir, "data")).LocalFiles)
+	return os.RemoveAll(dir)
+}
+
+// localFiles implements [cli.LocalFiles].
+type localFiles struct{ *localfiles.Files }
+
+func (f localFiles) Add(ctx context.Context, source, destination string) (string, bool, error) {
+	id, known, err := f.Files.Add(ctx, source, destination)
+	return string(id), known, err
+}
+
+func (f localFiles) Path(result string) string { return f.Files.Path(state.MediaID(result)) }
 
 func tempNodeConfig(data string) node.Config {
 	const anyPort = "127.0.0.1:0"
 	cfg := node.Defaults()
 	cfg.Data, cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise, cfg.DLNA = data, anyPort, anyPort, anyPort, "127.0.0.1", node.NoTelevisions
 	cfg.Copies, cfg.Reserve, cfg.ScrubEvery, cfg.Signup, cfg.Timing.Network = 1, 256<<20, -1, "closed", "local"
-	cfg.Logger = slog.New(slog.DiscardHandler)
+	cfg.Logger, cfg.LocalFiles = slog.New(slog.DiscardHandler), filepath.Join(data, "local")
 	return cfg
 }
 
@@ -124,7 +141,7 @@ func removeExpiredNodes(root string) {
 			continue
 		}
 		if lock, err := lockTempNode(dir); err == nil {
-			os.RemoveAll(dir)
+			removeTempNode(dir)
 			lock.Close()
 		}
 	}

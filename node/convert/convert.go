@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/node/convert/encode"
@@ -25,6 +26,7 @@ import (
 
 // Config configures a [Planner].
 type Config struct {
+	Node     state.NodeID
 	State    ingest.States
 	Proposer ingest.Proposer
 	Inputs   *ingest.Importer
@@ -33,6 +35,9 @@ type Config struct {
 	Encoders func() []uint64 // encoder bit set of each converting node, 0 if it reports none; nil if unknown
 	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
 	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
+
+	// Fits returns an error if there is no disk space for a temporary result of at least that size, and for its parts. It may be nil.
+	Fits func(input blobs.Ref, result, parts int64) error
 
 	Now    func() time.Time // the mesh's clock
 	Logger *slog.Logger
@@ -63,6 +68,13 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 	if view.Level() >= state.OutputLevel && !ask.Estimate {
 		least = d.plan.MinBytes()
 	}
+	if err := p.checkSpace(&item, d, ask); err != nil {
+		return state.Job{}, 0, err
+	}
+	var home state.NodeID
+	if view.Level() >= state.FilmLevel && ask.Temporary {
+		home = p.cfg.Node
+	}
 	made, err := p.cfg.Proposer.Propose(ctx, state.AddJob{
 		ID:          state.JobID(rand.Text()),
 		Owner:       cmp.Or(ask.For, item.Owner),
@@ -87,6 +99,8 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		Metadata:    ask.Metadata,
 		Idempotency: ask.Idempotency,
 		Rule:        ask.Rule,
+		Home:        home,
+		KeepsParts:  ask.KeepsParts && home != "",
 	})
 	if err != nil {
 		return state.Job{}, 0, err
@@ -114,6 +128,11 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, ingest.UserError(err)
 	}
+	upload, _ := p.cfg.State.View().Upload(string(item.ID))
+	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
+	if early && (upload.Early == nil || !d.mayBeginEarly()) {
+		return nil, errAwaitsUpload
+	}
 	if err := p.resolveOptions(ctx, item, d); err != nil {
 		return nil, err
 	}
@@ -130,7 +149,22 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if p.cfg.State.View().Level() >= state.FilmLevel {
 		d.estimateMemory()
 	}
+	if early {
+		return d, d.awaitBytes(upload.Early)
+	}
 	return d, nil
+}
+
+// checkSpace refuses a temporary conversion whose result cannot fit.
+func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) error {
+	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
+		return nil
+	}
+	result, parts := d.plan.LeastBytes(), int64(0)
+	if len(d.tasks) > 1 {
+		parts = result
+	}
+	return p.cfg.Fits(item.Content.Blob.Ref, result, parts)
 }
 
 // outputName validates the name that a user chose for an output, and adds the format's extension if

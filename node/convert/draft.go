@@ -22,6 +22,7 @@ type draft struct {
 	notes  []note.Note // what is lost in the output
 	whole  string      // why the video is not split into segments
 	tasks  []state.NewTask
+	index  media.Index // if it is split
 
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
@@ -74,7 +75,7 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 			p.cfg.Logger.WarnContext(ctx, "cannot split a video into segments", "media", item.ID, "err", err)
 			d.whole = "The film is converted in one piece. Its index could not be made."
 		default:
-			d.splitIntoSegments(x, class, rate, slots)
+			d.splitIntoSegments(x, class, rate, slots, p.cfg.State.View().Level())
 			if d.whole == "" {
 				return nil
 			}
@@ -85,7 +86,7 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 }
 
 // splitIntoSegments creates a task for each segment, or sets d.whole to the reason for not splitting.
-func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slots []int) {
+func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slots []int, level int) {
 	cuts, err := d.plan.Split(x, rate, slots)
 	if err != nil {
 		d.whole = err.Error()
@@ -95,15 +96,32 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 	if d.whole != "" {
 		return
 	}
-	// Audio goes first, because it is a single task however long it is.
-	rest := d.task(state.Audio, "", cuts.RestCost)
-	d.tasks = append(d.tasks, rest)
+	// Audio goes first, because its steps follow each other.
+	if d.index = x; level >= state.FilmLevel {
+		cuts.RestCost = d.prepareAudio(cuts.RestCost, rate, slots)
+	}
+	d.tasks = append(d.tasks, d.task(state.Audio, "", cuts.RestCost))
 	for _, s := range cuts.Segments {
 		k := d.task(state.Segment, class, s.Cost)
 		k.From, k.To = s.From, s.To
 		d.tasks = append(d.tasks, k)
 	}
 	d.tasks = append(d.tasks, d.task(state.Assembly, "", cuts.JoinCost))
+}
+
+// prepareAudio adds the tasks that spare the audio task from fetching the film, and from encoding for long. It returns
+// what is left of that task's cost.
+func (d *draft) prepareAudio(cost, rate float64, slots []int) float64 {
+	pieces := d.plan.SoundPieces(rate, slots)
+	if d.plan.ReadsExtract() && d.plan.Input.Size > plan.SmallInput && (len(slots) > 1 || pieces != nil) {
+		d.tasks = append(d.tasks, d.task(state.Extract, "", plan.StartCost))
+	}
+	for _, piece := range pieces {
+		k := d.task(state.AudioPiece, "", piece.Cost)
+		k.Track, k.From, k.To = piece.Track, piece.From, piece.To
+		d.tasks, cost = append(d.tasks, k), d.plan.RestCostWithPieces()
+	}
+	return cost
 }
 
 func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewTask {
@@ -114,7 +132,7 @@ func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewT
 func (d *draft) estimateMemory() {
 	bytes := d.plan.TaskMemory()
 	for i, k := range d.tasks {
-		if k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Estimate {
+		if k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Estimate && !k.Kind.PreparesAudio() {
 			d.tasks[i].Memory = bytes
 		}
 	}

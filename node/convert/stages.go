@@ -117,7 +117,7 @@ func (d *draft) addSamples(samples []plan.Sample, first, end int, weight float64
 // same numbers as without stages. The audio need not wait.
 func (d *draft) addEncode(tasks []state.NewTask, stage int) {
 	for i := range tasks {
-		if tasks[i].Kind != state.Audio {
+		if kind := tasks[i].Kind; kind != state.Audio && !kind.PreparesAudio() {
 			tasks[i].Stage = stage
 		}
 	}

@@ -18,6 +18,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/arriving"
 	"malla/node/convert/encode"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -29,10 +30,12 @@ import (
 
 // Config configures an [Importer].
 type Config struct {
+	Node     state.NodeID
 	State    States
 	Proposer Proposer
 	Blobs    Blobs
 	Intake   BlobWriter
+	Arriving arriving.Uploads
 	Arrivals *Arrivals                                                                        // may be nil
 	FFmpeg   Prober                                                                           // nil if this node has no FFmpeg
 	Convert  func(context.Context, encode.Task, func(ffmpeg.Progress)) (encode.Report, error) // nil if this node has no FFmpeg

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 
 	"malla/blobs"
 	"malla/cluster/state"
@@ -76,7 +77,13 @@ func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Inf
 // nil for other files. If reading fails, the copy that follows reports why.
 func (s *probeFile) listBlocks() *matroska.BlockLister {
 	blocks := &matroska.BlockLister{}
-	if _, err := io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.blob.Size), make([]byte, 256<<10)); err != nil {
+	var err error
+	if file, local := s.src.(*os.File); local {
+		err = blocks.ListFile(file, s.blob.Size)
+	} else {
+		_, err = io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.blob.Size), make([]byte, 256<<10))
+	}
+	if err != nil {
 		return nil
 	}
 	return blocks

@@ -58,6 +58,12 @@ func (l *Importer) open(ctx context.Context, blob blobs.Blob) (*probeFile, error
 	if err != nil {
 		return nil, err
 	}
+	return l.openSparse(blob, src)
+}
+
+// openSparse is like open for a blob that src reads. The file takes over src.
+func (l *Importer) openSparse(blob blobs.Blob, src blobs.Reader) (*probeFile, error) {
+	path := filepath.Join(l.cfg.Scratch, "probe-"+rand.Text())
 	f, err := sparse.Create(path, blob.Size)
 	if err != nil {
 		return nil, errors.Join(err, src.Close())

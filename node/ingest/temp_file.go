@@ -15,9 +15,14 @@ func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state
 		return state.Media{}, 0, err
 	}
 	defer l.forget(index)
-	made, err := l.cfg.Proposer.Propose(ctx, state.AddTempFile{
-		ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: content, Uploads: one.Uploads, Upload: one.Upload, At: l.cfg.Now().UTC(),
-	})
+	add := state.AddTempFile{ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Uploads: one.Uploads, Upload: one.Upload}
+	if l.cfg.State.View().Level() >= state.FilmLevel {
+		add.Node = l.cfg.Node
+		add.Confirms, index = l.confirmEarly(blobs.Temporary(ctx, true), one.Upload, &content)
+		defer l.forget(index)
+	}
+	add.Content, add.At = content, l.cfg.Now().UTC()
+	made, err := l.cfg.Proposer.Propose(ctx, add)
 	if err != nil {
 		return state.Media{}, 0, err
 	}

@@ -87,7 +87,7 @@ func (f filler) ReadAt(p []byte, off int64) (int, error) {
 func (f *File) Missed() []media.Span { return f.touched(0) }
 
 // Sought reports whether a reader has seeked into a hole. Merely reading past the end of a filled
-// span does not count.
+// span does not count, nor does reading the start, which may continue another file.
 func (f *File) Sought() bool { return len(f.touched(f.reach())) > 0 }
 
 // reach returns how far past a filled span reads may go without a seek. Programs read in buffers,
@@ -99,6 +99,9 @@ func (f *File) reach() int64 { return 512<<10 + 2*readahead(f.file) }
 // after each filled span.
 func (f *File) touched(skipped int64) []media.Span {
 	near := slices.Clone(f.filled)
+	if skipped > 0 {
+		near = append(near, media.Span{})
+	}
 	for i := range near {
 		near[i].To = min(f.size, near[i].To+skipped)
 	}

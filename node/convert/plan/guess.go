@@ -21,11 +21,7 @@ func (p Plan) GuessBytes() int64 {
 	if p.Feasible() != nil {
 		return 0
 	}
-	c, rate := p.Tracks, 0.0
-	for _, sound := range c.Sounds() {
-		rate += p.Audio.guessRate(sound, c.Copies(sound))
-	}
-	audio := int64(rate * p.Duration() / 8)
+	c, audio := p.Tracks, p.GuessAudioBytes()
 	switch {
 	case c.Film() == nil:
 		return audio
@@ -41,6 +37,15 @@ func (p Plan) GuessBytes() int64 {
 		bits *= math.Exp2((scale.usual - p.CRF()) / scale.halving)
 	}
 	return audio + int64(bits*float64(units(p))/8)
+}
+
+// GuessAudioBytes is like [Plan.GuessBytes] for the audio tracks.
+func (p Plan) GuessAudioBytes() int64 {
+	rate := 0.0
+	for _, sound := range p.Tracks.Sounds() {
+		rate += p.Audio.guessRate(sound, p.Tracks.Copies(sound))
+	}
+	return int64(rate * p.Duration() / 8)
 }
 
 func (a Audio) guessRate(sound media.Stream, copied bool) float64 {

@@ -31,6 +31,28 @@ func (p Plan) MinBytes() int64 {
 	return int64(rate * p.Duration() / 8)
 }
 
+// LeastBytes is like [Plan.MinBytes], but also knows that a copied video is most of its file.
+func (p Plan) LeastBytes() int64 {
+	if p.Feasible() != nil || !p.Tracks.Copied().Film || p.IsTrimmed() {
+		return p.MinBytes()
+	}
+	video := 0.95 * float64(p.Input.Size)
+	for _, s := range p.Input.Streams {
+		switch {
+		case s.Index == p.Tracks.Film().Index:
+		case s.IsAudio() && s.BitRate != 0:
+			video -= float64(s.BitRate) * p.Input.Duration / 8
+		case s.IsAudio():
+			video -= 3 * float64(s.SampleRate*s.Channels) * p.Input.Duration
+		case s.Type == "subtitle":
+			video -= 0.005 * float64(p.Input.Size)
+		case !s.Cover: // its size is unknown
+			return p.MinBytes()
+		}
+	}
+	return max(p.MinBytes(), int64(video))
+}
+
 // minRate returns a lower bound of an audio track's bits per second.
 func (a Audio) minRate(sound media.Stream, copied bool) float64 {
 	samples := 16 * float64(a.SampleRateOf(sound)*a.ChannelsOf(sound))

@@ -20,6 +20,9 @@ type Cuts struct {
 	JoinCost float64         // expected CPU seconds of [encode.Encoder.Assemble], when it is cut
 }
 
+// SmallInput is the size in bytes up to which reading a whole input costs less than extracting its audio first.
+const SmallInput = 32 << 20
+
 // Segment sizing. Each segment costs a start of ffmpeg and decoding from the preceding keyframe,
 // and is redone if its node dies. Each is a share of the remaining work, so the first ones are long
 // and the last ones short, and all workers finish at about the same time.

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"malla/blobs"
@@ -33,6 +35,9 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
 	})
+	for _, part := range join.Parts { // storing the result needs their space
+		os.Remove(part)
+	}
 	if err == nil {
 		err = w.checkSize(t, report.Bytes)
 	}
@@ -76,41 +81,59 @@ func (t *taskRun) partsLost(err error) bool {
 	return errors.Is(err, blobs.ErrNotFound) && failures >= partTries || isUnreachable(err) && failures >= state.MaxAttempts-1
 }
 
-// fetchParts writes the outputs of the job's other tasks to local files.
+// fetchParts writes the outputs that the assembly joins to local files.
 func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (encode.Join, error) {
 	var join encode.Join
+	parts := w.finished(t, state.Segment, state.Audio)
+	paths, err := w.fetchOutputs(ctx, t, parts)
+	for i, k := range parts {
+		if k.Kind == state.Segment {
+			join.Segments = append(join.Segments, media.Segment{From: k.From, To: k.To})
+			join.Parts = append(join.Parts, paths[i])
+		} else {
+			join.Rest = paths[i]
+		}
+	}
+	return join, err
+}
+
+// finished returns the job's tasks of these kinds that have an output.
+func (w *Worker) finished(t *taskRun, kinds ...state.TaskKind) (all []*state.Task) {
+	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
+		if k.State == state.Finished && k.Output != nil && slices.Contains(kinds, k.Kind) {
+			all = append(all, k)
+		}
+	}
+	return all
+}
+
+// fetchOutputs writes the outputs of tasks to local files. If the error is a [*partsError], their paths are "".
+func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Task) ([]string, error) {
 	patience, cancel := context.WithCancel(ctx) // after one failure, each other part is tried only once
 	defer cancel()
-	places := make(chan struct{}, parallelFetches)
+	paths, places := make([]string, len(tasks)), make(chan struct{}, parallelFetches)
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards the field below
 	var failed partsError
-	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
-		if k.State != state.Finished || k.Output == nil {
-			continue
-		}
-		path := filepath.Join(t.dir, fmt.Sprintf("part-%d", k.Seq))
-		if k.Kind == state.Segment {
-			join.Segments = append(join.Segments, media.Segment{From: k.From, To: k.To})
-			join.Parts = append(join.Parts, path)
-		} else {
-			join.Rest = path
-		}
+	for i, k := range tasks {
 		wg.Go(func() {
 			places <- struct{}{}
 			defer func() { <-places }()
+			path := filepath.Join(t.dir, fmt.Sprintf("part-%d", k.Seq))
 			err := w.fetch(patience, t.attempt, func() error { return w.cfg.Blobs.Fill(ctx, k.Output.Blob.Ref, path) })
-			if err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read part %d: %w", k.Seq, err)), append(failed.parts, k.ID)
-				cancel()
+			if err == nil {
+				paths[i] = path
+				return
 			}
+			mu.Lock()
+			defer mu.Unlock()
+			failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read part %d: %w", k.Seq, err)), append(failed.parts, k.ID)
+			cancel()
 		})
 	}
 	wg.Wait()
 	if failed.error != nil {
-		return join, &failed
+		return paths, &failed
 	}
-	return join, nil
+	return paths, nil
 }

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -29,10 +30,15 @@ type taskRun struct {
 	plan   plan.Plan  // with what earlier stages have found
 	info   media.Info // of the job's input
 	dir    string     // private scratch folder
+	outDir string     // for the output; usually dir
 	output string     // upload id of the output
 	began  time.Time  // when the converter was last started
 	room   int64      // bytes that the owner had left at the start
 
+	upload *state.Upload // that is still bringing the input; usually nil
+	local  bool          // the input and the outputs are [LocalFiles]
+
+	linked   *linkedFile // nil unless paths is a link
 	input    *wholeInput // nil until the task needs it
 	paths    []string    // see [Worker.input]
 	burnText []byte      // see [Worker.loadBurnText]
@@ -59,13 +65,19 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 	log := w.log.With("job", t.job.ID, "task", a.task, "kind", t.task.Kind, "attempt", a.number)
 	log.InfoContext(ctx, "task started", "input", t.job.Input.Content.Blob.Ref.Short(), "format", t.job.Format)
 	began := time.Now()
-	made, err := w.execute(blobs.Temporary(run, t.job.Temporary), t)
+	route := blobs.Route{Home: string(t.job.Home), Single: t.job.HasSingleCopy(&t.task)}
+	made, err := w.execute(blobs.WithRoute(blobs.Temporary(run, t.job.Temporary), route), t)
 	step.End(err)
 	if run.Err() != nil {
 		if !made.content.Blob.Ref.IsZero() {
 			w.discard(ctx, t.output) // it was never reported, so nothing references it
 		}
 		log.InfoContext(ctx, "task stopped", "took", time.Since(began))
+		return
+	}
+	if err != nil && t.upload != nil {
+		w.handBack(ctx, t)
+		log.InfoContext(ctx, "a task waits for the rest of its upload", "err", logText(err))
 		return
 	}
 	if again, ok := errors.AsType[*refitError](err); ok {
@@ -109,7 +121,12 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 	if !ok {
 		return nil, false
 	}
-	return &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text(), room: view.RoomOf(job.Owner)}, true
+	t := &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text(), room: view.RoomOf(job.Owner)}
+	if u, arriving := view.UploadOf(&job); arriving {
+		t.upload = &u
+	}
+	t.local = w.cfg.Local != nil
+	return t, true
 }
 
 var (
@@ -144,12 +161,27 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	}
 	defer os.RemoveAll(t.dir)
 	defer w.releaseInput(t)
-	w.updateStatus(t.attempt, func(r *running) { r.dir = t.dir })
+	if t.local && !w.link(t) {
+		return taskOutput{}, errInputChanged
+	}
+	t.outDir = t.dir
+	if t.local && t.task.Kind.Completes() && !t.job.Estimate {
+		dir, remove := w.cfg.Local.ResultFolder(t.job.Input.Content.Blob.Ref)
+		defer remove()
+		t.outDir = cmp.Or(dir, t.dir)
+	}
+	w.updateStatus(t.attempt, func(r *running) { r.dir, r.outDir = t.dir, t.outDir })
 	make, known := runners[t.task.Kind]
 	if !known {
 		return taskOutput{}, fmt.Errorf("%w: tasks of kind %s", errTooOld, t.task.Kind)
 	}
-	return make(w, ctx, t)
+	if made, err = make(w, ctx, t); t.linked.checkUnchanged() == nil {
+		return made, err
+	}
+	if !made.content.Blob.Ref.IsZero() {
+		w.discard(ctx, t.output)
+	}
+	return taskOutput{}, errInputChanged
 }
 
 // runners maps each kind of task to the method that runs it.
@@ -159,27 +191,12 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 	state.Audio:    (*Worker).audio,
 	state.Assembly: (*Worker).assemble,
 
+	state.Extract:    (*Worker).extract,
+	state.AudioPiece: (*Worker).audioPiece,
+
 	state.FirstPass: (*Worker).firstPass,
 	state.Sample:    (*Worker).sample,
 	state.Estimate:  (*Worker).estimate,
-}
-
-// spaceNeeded estimates the disk space in bytes that an attempt needs. The size of the output is unknown,
-// but rarely exceeds that of the input.
-func (w *Worker) spaceNeeded(t *taskRun) int64 {
-	size := t.job.Input.Content.Blob.Size
-	if t.task.Kind == state.Assembly {
-		return 2 * size
-	}
-	if t.task.To == 0 && t.task.Kind != state.Segment {
-		return size // see [Worker.fillInput] for the input
-	}
-	all := 0
-	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
-		all = max(all, k.To)
-	}
-	part := float64(t.task.To-t.task.From) / float64(max(1, all))
-	return int64(2*part*float64(size)) + 8<<20
 }
 
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
@@ -199,6 +216,9 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 
 // store stores the file at path on enough nodes.
 func (w *Worker) store(ctx context.Context, t *taskRun, path string) (blobs.Blob, error) {
+	if t.local {
+		return w.cfg.Local.Keep(t.job.Input.Content.Blob.Ref, path)
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
@@ -226,7 +246,7 @@ func (c countingReader) Read(p []byte) (int, error) {
 
 // discard drops an unwanted output, even if ctx has ended.
 func (w *Worker) discard(ctx context.Context, id string) {
-	if err := w.cfg.Intake.Discard(context.WithoutCancel(ctx), id); err != nil {
+	if err := w.cfg.Intake.Discard(context.WithoutCancel(ctx), id); err != nil && w.cfg.Local == nil {
 		w.log.WarnContext(ctx, "cannot discard a task's output; garbage collection will delete it", "err", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // given, the input is not read.
 func (w *Worker) params(t *taskRun, output string, input ...string) encode.Task {
 	p := encode.Task{
-		Params:  ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
+		Params:  ffmpeg.Params{Output: filepath.Join(t.outDir, output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
 		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), BurnText: t.burnText,
 		Score: t.job.Estimate, Replaces: t.job.Replaces,
 	}
@@ -64,22 +64,6 @@ func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, rep
 		return taskOutput{}, err
 	}
 	return taskOutput{content: w.cfg.Describe(blob, report.Output), report: report, units: t.plan.Units(), verdict: verdict}, nil
-}
-
-// audio produces all of the output except the video.
-func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
-	in, err := w.input(ctx, t)
-	if err != nil {
-		return taskOutput{}, err
-	}
-	p := w.params(t, "rest", in...)
-	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
-		return w.cfg.FFmpeg.Audio(ctx, p, progress)
-	})
-	if err != nil {
-		return taskOutput{}, err
-	}
-	return w.storePart(ctx, t, p.Output, report, 0)
 }
 
 // storePart stores one part of the output, unless the task only measures it.

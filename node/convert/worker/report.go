@@ -46,7 +46,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})
 	switch {
-	case err == nil && t.task.Kind.Measures():
+	case err == nil && (t.task.Kind.Measures() || t.local):
 		return // it stored nothing
 	case err == nil:
 	case errors.Is(err, state.ErrStale) || errors.Is(err, state.ErrNotFound):
@@ -132,6 +132,8 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.Reason = "there is no free space left on the node's disk"
 	case errors.Is(err, blobs.ErrBroken):
 		c.Reason = "the node's disk is failing"
+	case errors.Is(err, errInputChanged):
+		c.Reason, c.Final = "the file was changed, moved or removed during the conversion", t.local
 	case errors.Is(err, errNoFFmpeg):
 		c.Reason = errNoFFmpeg.Error()
 	case errors.Is(err, errTooOld):

@@ -4,18 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"malla/blobs"
 	"malla/node/convert/encode"
 	"malla/node/ffmpeg"
 	"malla/node/media"
-	"malla/node/sparse"
 )
 
-// segment encodes one segment of the video. Its input is a sparse file with only the bytes that the
+// segment encodes one segment of the video. Its input has only the bytes that the
 // segment needs. If those are not enough, it retries with a long lead-in, or with the whole input.
 func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	index, err := w.index(ctx, t)
@@ -61,48 +58,28 @@ func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, s
 	return w.encode(ctx, t, index, seg, in...)
 }
 
-// fromPart encodes a segment from a sparse file with only the bytes that it should need, unless this node
+// fromPart encodes a segment from only the bytes that it should need, unless this node has or
 // needs the whole input anyway. If anything else was read, the error is errHole.
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
 	blob := t.job.Input.Content.Blob
 	needs := t.plan.SegmentSpans(index, seg)
-	if blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size}) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
+	if w.link(t) || blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size}) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
 		return w.fromWhole(ctx, t, index, seg)
 	}
-	path := filepath.Join(t.dir, "part")
-	defer os.Remove(path)
-	in, err := w.part(ctx, t, path, needs)
+	in, err := w.fetchSpans(ctx, t, needs)
 	if err != nil {
 		return encode.Report{}, "", fmt.Errorf("read input %s: %w", blob.Ref.Short(), err)
 	}
-	defer in.Close()
-	report, out, err := w.encode(ctx, t, index, seg, in.Name())
+	defer in.remove()
+	if index, err = t.refine(ctx, in.paths, index, seg); err != nil {
+		return encode.Report{}, "", err
+	}
+	report, out, err := w.encode(ctx, t, index, seg, in.paths...)
 	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
-	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.Sought() || err == nil && index.Loose && report.Log != "") {
+	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.sought() || err == nil && index.Loose && report.Log != "") {
 		return report, out, errors.Join(errHole, err)
 	}
 	return report, out, err
-}
-
-// part creates a sparse file at path with only the given spans of the input.
-func (w *Worker) part(ctx context.Context, t *taskRun, path string, spans []media.Span) (*sparse.File, error) {
-	blob := t.job.Input.Content.Blob
-	f, err := sparse.Create(path, blob.Size)
-	if err != nil {
-		return nil, err
-	}
-	err = w.fetch(ctx, t.attempt, func() error {
-		src, err := w.cfg.Blobs.Open(ctx, blob.Ref)
-		if err != nil {
-			return err
-		}
-		defer src.Close()
-		return f.Fill(src, spans...)
-	})
-	if err != nil {
-		return nil, errors.Join(err, f.Close())
-	}
-	return f, nil
 }
 
 // encode runs the encoder on one segment of the input.

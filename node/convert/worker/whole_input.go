@@ -3,12 +3,12 @@ package worker
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 )
@@ -26,11 +26,25 @@ type wholeInput struct {
 
 	turn     chan struct{} // holds a value while a task uses the fields below
 	paths    []string
+	extract  []string // see [Worker.nonVideoInput]
 	burnText []byte
 }
 
-// withInput calls use with the input of the task's job, when no other task does.
+// withInput is like withShared, but first fetches the whole input.
 func (w *Worker) withInput(ctx context.Context, t *taskRun, use func(*wholeInput) error) error {
+	if t.upload != nil {
+		return errAwaitsUpload
+	}
+	return w.withShared(ctx, t, func(in *wholeInput) error {
+		if err := w.fillInput(ctx, t); err != nil {
+			return fmt.Errorf("read input %s: %w", t.job.Input.Content.Blob.Ref.Short(), err)
+		}
+		return use(in)
+	})
+}
+
+// withShared calls use with the shared files of the task's job, when no other task does.
+func (w *Worker) withShared(ctx context.Context, t *taskRun, use func(*wholeInput) error) error {
 	if t.input == nil {
 		t.input = w.inputs.acquire(t, w.cfg.Scratch)
 	}
@@ -42,39 +56,43 @@ func (w *Worker) withInput(ctx context.Context, t *taskRun, use func(*wholeInput
 		return ctx.Err()
 	}
 	w.updateStatus(t.attempt, func(r *running) { r.fetching, r.shared = r.fetching-1, t.input.dir })
-	if err := w.fillInput(ctx, t); err != nil {
-		return fmt.Errorf("read input %s: %w", t.job.Input.Content.Blob.Ref.Short(), err)
-	}
 	return use(t.input)
 }
 
 // fillInput fetches the input, unless it is there.
-func (w *Worker) fillInput(ctx context.Context, t *taskRun) error {
-	in, blob := t.input, t.job.Input.Content.Blob
-	if link := filepath.Join(t.dir, "served-"+rand.Text()); w.cfg.Blobs.LinkServed(blob.Ref, link) {
-		t.paths = []string{link} // each task makes sure that the file is unchanged
+func (w *Worker) fillInput(ctx context.Context, t *taskRun) (err error) {
+	in := t.input
+	if w.link(t) { // each task makes sure that the file is unchanged
 		return nil
 	}
+	if in.paths == nil {
+		in.paths, err = w.fill(ctx, t, t.job.Input.Content.Blob, filepath.Join(in.dir, "in"))
+	}
 	t.paths = in.paths
-	if t.paths != nil {
-		return nil
+	return err
+}
+
+// fill creates files, starting with path, whose concatenation is the blob.
+func (w *Worker) fill(ctx context.Context, t *taskRun, blob blobs.Blob, path string) (paths []string, err error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return nil, err
+	}
+	if w.cfg.Blobs.LinkServed(blob.Ref, path) {
+		return []string{path}, nil
 	}
 	release, err := w.cfg.Blobs.Reserve(blob.Size)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer release()
-	return w.fetch(ctx, t.attempt, func() error {
-		if err := os.MkdirAll(in.dir, 0o700); err != nil {
-			return err
-		}
-		paths, err := w.cfg.Blobs.FillFiles(ctx, blob.Ref, filepath.Join(in.dir, "in"), ffmpeg.MaxFiles)
-		if err != nil {
-			return errors.Join(err, os.RemoveAll(in.dir))
-		}
-		in.paths, t.paths = paths, paths
-		return nil
+	err = w.fetch(ctx, t.attempt, func() (err error) {
+		paths, err = w.cfg.Blobs.FillFiles(ctx, blob.Ref, path, ffmpeg.MaxFiles)
+		return err
 	})
+	if err != nil {
+		return nil, err
+	}
+	return paths, nil
 }
 
 // input returns local files with the job's whole input.
@@ -119,6 +137,9 @@ func (all *wholeInputs) kept(job state.JobID) bool {
 
 // releaseInput ends a task's use of its job's input.
 func (w *Worker) releaseInput(t *taskRun) {
+	if t.linked != nil {
+		t.linked.Close()
+	}
 	if t.input == nil {
 		return
 	}
@@ -133,7 +154,7 @@ func (w *Worker) dropUnusedInputs(view *state.View) {
 	var unused []string
 	w.inputs.mu.Lock()
 	for job, in := range w.inputs.byJob {
-		if in.users == 0 && (!in.keep || !hasPartsToEncode(view, job)) {
+		if in.users == 0 && !(in.keep && hasUnfinished(view, job, encodesPart)) && !hasUnfinished(view, job, isAudioPiece) {
 			unused = append(unused, in.dir)
 			delete(w.inputs.byJob, job)
 		}
@@ -150,9 +171,11 @@ func encodesPart(k *state.Task) bool {
 	return k.Kind == state.Segment || k.Kind == state.FirstPass || k.Kind == state.Sample
 }
 
-func hasPartsToEncode(view *state.View, job state.JobID) bool {
+func isAudioPiece(k *state.Task) bool { return k.Kind == state.AudioPiece }
+
+func hasUnfinished(view *state.View, job state.JobID, wanted func(*state.Task) bool) bool {
 	for k := range view.TasksOf(job) {
-		if encodesPart(k) && (k.State == state.Blocked || k.State == state.Waiting || k.State == state.Assigned) {
+		if wanted(k) && (k.State == state.Blocked || k.State == state.Waiting || k.State == state.Assigned) {
 			return true
 		}
 	}

@@ -15,12 +15,14 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/arriving"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/convert/proof"
@@ -35,6 +37,8 @@ type Config struct {
 	Proposer Proposer
 	Blobs    Blobs
 	Intake   BlobWriter
+	Arriving arriving.Uploads
+	Local    LocalFiles                                 // nil unless the node runs for one command
 	FFmpeg   Converter                                  // nil if this node has no FFmpeg; its tasks are then handed back
 	Describe func(blobs.Blob, media.Info) state.Content // converts a probe result to the form stored in the state
 	Recall   func(state.Content) media.Info             // the inverse of Describe
@@ -70,6 +74,10 @@ type Blobs interface {
 	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
 	// LinkServed creates path as a link to the blob, if that is an unchanged file that this node serves.
 	LinkServed(ref blobs.Ref, path string) bool
+	// Chunks returns the refs of the blob's chunks, and then that of its manifest.
+	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
+	// LinkChunk creates path as a hard link to a chunk of the blob, which it fetches if necessary.
+	LinkChunk(ctx context.Context, blob, chunk blobs.Ref, path string) error
 	// Open opens the blob for random access.
 	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
@@ -84,6 +92,14 @@ type BlobWriter interface {
 	Discard(ctx context.Context, id string) error
 }
 
+// LocalFiles keeps outputs as files of this machine, instead of storing them. The jobs' inputs are such files too.
+type LocalFiles interface {
+	// ResultFolder returns a folder for the result that is made from an input, or "" if any will do.
+	ResultFolder(input blobs.Ref) (dir string, remove func())
+	// Keep takes over an output.
+	Keep(input blobs.Ref, path string) (blobs.Blob, error)
+}
+
 // Converter runs FFmpeg.
 type Converter interface {
 	Convert(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
@@ -91,6 +107,7 @@ type Converter interface {
 	ReadBurnText(ctx context.Context, p encode.Task) ([]byte, error)
 	Segment(ctx context.Context, p encode.Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (encode.Report, error)
 	Audio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
+	Sound(ctx context.Context, p encode.Task, piece plan.SoundPiece, progress func(ffmpeg.Progress)) (encode.Report, error)
 	Assemble(ctx context.Context, p encode.Task, x media.Index, j encode.Join, progress func(ffmpeg.Progress)) (encode.Report, error)
 	Sample(ctx context.Context, p encode.Task, at plan.Sample, progress func(ffmpeg.Progress)) (encode.Report, error)
 	SampleAudio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
@@ -115,6 +132,7 @@ type running struct {
 	fetching int  // number of reads that wait for unreachable nodes
 	progress ffmpeg.Progress
 	dir      string       // scratch folder; "" until it is created
+	outDir   string       // of its output; usually dir
 	shared   string       // folder of its [wholeInput], if it uses one
 	moved    atomic.Int64 // bytes read, written and stored so far
 	size     int64        // of the files in its folders
@@ -238,7 +256,7 @@ func (w *Worker) Progress() map[state.TaskID]Progress {
 	defer w.mu.Unlock()
 	all := make(map[state.TaskID]Progress, len(w.running))
 	for a, r := range w.running {
-		size, written := filesIn(r.dir, r.shared)
+		size, written := filesIn(slices.Compact([]string{r.dir, r.outDir, r.shared})...)
 		if !written.Equal(r.written) && size == r.size { // holes were filled, or bytes moved within a file
 			r.moved.Add(1)
 		}

@@ -3,6 +3,7 @@ package matroska
 import (
 	"encoding/binary"
 	"errors"
+	"io"
 	"math"
 	"math/bits"
 	"slices"
@@ -64,6 +65,28 @@ func (l *BlockLister) Write(b []byte) (int, error) {
 		return 0, ErrUnlisted
 	}
 	return len(b), nil
+}
+
+// ListFile is like writing a whole file, but skips the content of large blocks.
+func (l *BlockLister) ListFile(f io.ReaderAt, size int64) error {
+	const least = 1 << 10
+	buffer, n := make([]byte, 256<<10), least
+	for {
+		if l.next > l.size+least {
+			l.size, n = min(l.next, size), least
+		}
+		if l.size == size {
+			return nil
+		}
+		b := buffer[:min(int64(n), size-l.size)]
+		if got, err := f.ReadAt(b, l.size); got < len(b) {
+			return err
+		}
+		if _, err := l.Write(b); err != nil {
+			return err
+		}
+		n = min(n+n/4, len(buffer))
+	}
 }
 
 // step reads the element with which b begins. It returns false if it needs more bytes, or gives up.

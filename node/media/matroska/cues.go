@@ -89,14 +89,22 @@ func (c *cuedFile) readCues() bool {
 // headers. A packet's pos and size are those of its block's content. It returns nil if the keyframe is not
 // there, or anything is unusual.
 func (c *cuedFile) framesFrom(cue cuePoint, n int) (all []demux.Packet) {
-	pos, cluster := cue.cluster, int64(-1)
+	if !c.eachFrame(cue, func(p demux.Packet) bool { all = append(all, p); return len(all) < n }) {
+		return nil
+	}
+	return all
+}
+
+// eachFrame is like [cuedFile.framesFrom], and yields frames until that returns false. It returns false if anything is unusual.
+func (c *cuedFile) eachFrame(cue cuePoint, yield func(demux.Packet) bool) bool {
+	pos, cluster, begun := cue.cluster, int64(-1), false
 	for range demux.MaxElements {
-		if pos >= c.Size || len(all) == n {
-			return all
+		if pos >= c.Size {
+			return true
 		}
 		id, size, head, err := readHeader(c, pos)
 		if err != nil || size < 0 || pos+head+size > c.Size || pos == cue.cluster && id != idCluster {
-			return nil
+			return false
 		}
 		body := media.Span{From: pos + head, To: pos + head + size}
 		pos = body.To
@@ -109,16 +117,18 @@ func (c *cuedFile) framesFrom(cue cuePoint, n int) (all []demux.Packet) {
 			p, video, ok := c.block(body, id == idGroup, cluster)
 			switch {
 			case !ok:
-				return nil
+				return false
 			case !video:
-			case len(all) > 0 || p.PTS == cue.pts && p.Key:
-				all = append(all, p)
+			case begun || p.PTS == cue.pts && p.Key:
+				if begun = true; !yield(p) {
+					return true
+				}
 			case p.Key && p.PTS > cue.pts:
-				return nil
+				return false
 			}
 		}
 	}
-	return nil
+	return false
 }
 
 // block reads the header of a simple block, or of the block in a group.

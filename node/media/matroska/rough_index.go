@@ -11,7 +11,7 @@ import (
 
 // Listing every frame of a Matroska file means reading all of it. A rough index needs only the file's cues: it
 // has the keyframes that they list, and spreads frames evenly between them. That is enough for playback, which
-// then takes nothing but the keyframes for granted. Conversions need the exact index.
+// then takes nothing but the keyframes for granted. Conversions need exact times: see [Refine].
 
 const (
 	roughSamples  = 4      // places at which the frames are checked
@@ -23,6 +23,10 @@ const (
 // RoughIndex returns a rough index of a video. ok is false unless it is a Matroska file with cues and, as far
 // as samples show, a constant frame rate. It returns only read errors.
 func RoughIndex(f io.ReaderAt, info media.Info) (x media.Index, ok bool, err error) {
+	return roughIndex(f, info, roughSamples, roughKeys)
+}
+
+func roughIndex(f io.ReaderAt, info media.Info, samples, keys int) (x media.Index, ok bool, err error) {
 	c, err := openCued(f, info)
 	film, _ := info.Video()
 	if c == nil || film.FPS < 1 || film.FPS > 250 || math.Abs(float64(c.cues[0].pts)*c.base.Float()-film.Start) > 0.002 {
@@ -30,8 +34,8 @@ func RoughIndex(f io.ReaderAt, info media.Info) (x media.Index, ok bool, err err
 	}
 	x = media.Index{TimeBase: c.base, Rate: rateOf(film.FPS), FileStart: int64(math.Round(info.StartTime() * 1e6)), Size: info.Size, Rough: true}
 	frame := 1 / film.FPS / c.base.Float()
-	for i := range roughSamples {
-		frames := c.framesFrom(c.cues[i*len(c.cues)/roughSamples], roughFrames)
+	for i := range samples {
+		frames := c.framesFrom(c.cues[i*len(c.cues)/samples], roughFrames)
 		onlyKeys := len(frames) > 1 && !slices.ContainsFunc(frames, func(p demux.Packet) bool { return !p.Key }) // the cues list few of them
 		if len(frames) == 0 || onlyKeys || !evenlySpaced(frames, frame) {
 			return media.Index{}, false, c.Err
@@ -41,8 +45,8 @@ func RoughIndex(f io.ReaderAt, info media.Info) (x media.Index, ok bool, err err
 			x.Head = demux.ProbedSpans(frames)
 		}
 	}
-	for i := range roughKeys {
-		x.OpenGOP = x.OpenGOP || hasOpenGOP(c.framesFrom(c.cues[i*len(c.cues)/roughKeys], 3))
+	for i := range keys {
+		x.OpenGOP = x.OpenGOP || hasOpenGOP(c.framesFrom(c.cues[i*len(c.cues)/keys], 3))
 	}
 	last := c.framesFrom(c.cues[len(c.cues)-1], math.MaxInt)
 	if len(last) == 0 {

@@ -1,0 +1,33 @@
+package schedule
+
+import (
+	"slices"
+
+	"malla/cluster/state"
+)
+
+// preferData changes the shares for a task that reads all of a film or all of its parts. If it computes little, it
+// waits for the node that has them: moving them would take longer than the task.
+func (p *planner) preferData(k *state.Task, shares []Share, r rule, n need) []Share {
+	if k.Kind != state.Extract && k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Convert {
+		return shares
+	}
+	job, ok := p.view.Job(k.Job)
+	if !ok || job.Input.Content.Blob.Size <= smallInput {
+		return shares
+	}
+	holder := job.Home
+	if i := slices.IndexFunc(shares, func(s Share) bool { return s.Share == 1 }); i >= 0 && k.Kind != state.Assembly {
+		holder = shares[i].Node // it serves the file
+	}
+	switch {
+	case !p.willServe(p.byID[holder], r, n):
+		return shares
+	case k.Queue() == state.PartQueue:
+		return []Share{{Node: holder, Share: 1, Near: true}}
+	}
+	return append(slices.Clone(shares), Share{Node: holder, Share: 1})
+}
+
+// smallInput is the size in bytes up to which an input is quickly moved.
+const smallInput = 32 << 20

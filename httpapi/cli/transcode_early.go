@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"sync"
+	"time"
+
+	"malla/httpapi/api"
+)
+
+// The conversion of a large film begins before the command knows that the mesh has it: during its upload, or while
+// it is compared with a file of the same size. That is only a head start. Afterwards the conversion is requested as
+// for any file, and the mesh continues that job if it is the right one.
+
+const (
+	earlyFile = 48 << 20 // bytes from which a head start pays
+	firstTail = 4 << 20  // usually enough for the index and the last frames
+	tailTries = 4
+)
+
+// A headStart is a job that was requested early.
+type headStart struct {
+	running sync.WaitGroup
+	mu      sync.Mutex // guards the field below
+	job     string
+}
+
+// take returns the ID of the job, or "", and forgets it.
+func (h *headStart) take() (job string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	job, h.job = h.job, ""
+	return job
+}
+
+// beginEarly requests the conversion of an input that may turn out wrong. It returns the ID of the job, or "".
+func (f *transcodeFile) beginEarly(ctx context.Context, input string) string {
+	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a job that nobody knows would stay
+	defer cancel()
+	if ctx.Err() != nil || f.ask.Estimate || f.dry {
+		return ""
+	}
+	queued, err := f.session.Convert(asking, f.request(input))
+	if err != nil {
+		return ""
+	}
+	f.early.mu.Lock()
+	defer f.early.mu.Unlock()
+	f.early.job = queued.JobID
+	return queued.JobID
+}
+
+// convertDuringUpload begins the conversion of the upload at location, and shows its progress until ctx ends. If the
+// user cancels the job, it calls fail.
+func (f *transcodeFile) convertDuringUpload(ctx context.Context, file io.ReaderAt, location string, fail func(error)) {
+	early, size := api.EarlyInput{TailBytes: firstTail}, f.source.Size
+	for try := 0; try < tailTries && early.TailBytes > 0 && early.TailBytes <= size; try++ {
+		n := early.TailBytes
+		if answer, err := f.session.SendTail(ctx, location, io.NewSectionReader(file, size-n, n), n); !api.Transient(err) {
+			early = answer
+		}
+	}
+	if early.InputFile == "" {
+		return
+	}
+	for id := f.beginEarly(ctx, early.InputFile); id != ""; {
+		job, err := persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, id, 1) })
+		if job.Canceled && job.Error == "canceled" {
+			fail(jobError(job))
+		}
+		if err != nil || job.Ended() {
+			return
+		}
+		f.report.update(f.transcodePair, func(s *transcodeStatus) { s.fraction, s.nodes = job.Progress/100, workByNode(job) })
+	}
+}
+
+// dropEarly ends the job that began early, unless it is the one with that ID.
+func (f *transcodeFile) dropEarly(ctx context.Context, wanted string) {
+	id := f.early.take()
+	if id == "" || id == wanted || f.session.Cancel(ctx, id) == nil {
+		return
+	}
+	if job, _ := f.session.Job(ctx, id); job.Result != nil {
+		_ = f.session.DeleteTempFile(ctx, job.Result.ID) // otherwise it expires
+	}
+}

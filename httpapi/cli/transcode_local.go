@@ -1,0 +1,66 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"sync"
+
+	"malla/blobs/files"
+	"malla/httpapi/api"
+)
+
+// LocalFiles lets a [TempNode] read sources where they are, and write results on the disks of their destinations.
+type LocalFiles interface {
+	// Add returns the ID of a temporary file for a source, and whether an earlier command has added it.
+	Add(ctx context.Context, source, destination string) (id string, known bool, err error)
+	// Path returns where a result is, or "". The caller may move it.
+	Path(result string) string
+	// Remove removes all that was made for a destination.
+	Remove(destination string)
+}
+
+// provideLocally lets the temporary node read the source.
+func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
+	f.report.transferring(f.transcodePair, "reading", 0, 0)
+	file, err := os.Open(f.from)
+	if err != nil {
+		return withoutPath(err)
+	}
+	file.Close()
+	if f.source, _ = statFile(f.from); f.source.Size == 0 {
+		return errors.New("is empty")
+	}
+	was := f.source
+	f.sourceSum = sync.OnceValues(func() (digest, error) { return was.withSum(ctx, f.from) })
+	go f.sourceSum() // while it is converted
+	f.input.ID, f.reused, err = f.local.Add(ctx, f.from, f.to)
+	f.input.Temporary = err == nil
+	if err != nil {
+		return cmp.Or(f.checkSource(ctx), withoutPath(err))
+	}
+	return nil
+}
+
+// takeLocalResult puts a result of the temporary node in the place of part, and returns it. It moves the file if it can.
+func (f *transcodeFile) takeLocalResult(ctx context.Context, result api.TempFile, part *os.File) (*os.File, error) {
+	path := f.local.Path(result.ID)
+	if made, err := os.Stat(path); err != nil || made.Size() != result.Size {
+		return part, errResultGone
+	}
+	was, err := part.Stat()
+	if err != nil {
+		return part, err
+	}
+	if files.Rename(path, part.Name()) != nil {
+		return part, f.download(ctx, result, part)
+	}
+	moved, err := files.OpenFile(part.Name(), os.O_RDWR, 0)
+	if err != nil {
+		return part, err
+	}
+	_, _ = files.Lock(moved), moved.Chmod(was.Mode().Perm()) // where the disk has locks and permissions
+	part.Close()
+	return moved, nil
+}

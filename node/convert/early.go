@@ -1,0 +1,38 @@
+package convert
+
+import (
+	"malla/cluster/state"
+	"malla/node/media"
+)
+
+// errAwaitsUpload refuses a conversion of a film that is still arriving.
+var errAwaitsUpload = state.Errorf(state.Conflict, "this conversion needs the whole file: request it again when the upload is complete")
+
+// mayBeginEarly reports whether the segments of a conversion need no more of the input than their own frames.
+func (d *draft) mayBeginEarly() bool {
+	p := d.plan
+	return !d.estimate && p.BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsText() && !p.Windowed(media.Index{})
+}
+
+// awaitBytes makes each task wait for the bytes of the upload that it reads.
+func (d *draft) awaitBytes(early *state.EarlyInput) error {
+	if d.whole != "" || len(d.index.Pictures) == 0 {
+		return errAwaitsUpload
+	}
+	const margin = 64 << 10 // sparse files are filled in pages
+	tail := early.Content.Blob.Size - early.Tail.Size
+	for i := range d.tasks {
+		switch k := &d.tasks[i]; k.Kind {
+		case state.Extract: // it follows the upload
+		case state.Segment:
+			for _, s := range d.plan.SegmentSpans(d.index, media.Segment{From: k.From, To: k.To}) {
+				if s.From-margin < tail {
+					k.Awaits = max(k.Awaits, min(s.To+margin, tail))
+				}
+			}
+		default:
+			k.Awaits = state.WholeInput
+		}
+	}
+	return nil
+}
