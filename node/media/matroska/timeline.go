@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"malla/node/media"
 	"malla/node/media/internal/binio"
@@ -95,6 +96,9 @@ func (w *blockWalk) step(at int64) int64 {
 	case idTimestamp:
 		w.cluster = float64(binio.Uint(body))
 	case idSimpleBlock, idBlock:
+		if whole := min(size, uint64(len(w.buffer))); uint64(len(body)) < whole && w.isSubtitle(body) {
+			body = w.file.ReadUpTo(at, int(whole)) // or finding its styles would depend on where the buffer ends
+		}
 		if !w.addBlock(body) {
 			return 0
 		}
@@ -122,6 +126,12 @@ func (w *blockWalk) addTrack(entry []byte) bool {
 	}
 	w.tracks = append(w.tracks, t)
 	return t.Type != ""
+}
+
+// isSubtitle reports whether a block belongs to a subtitle track.
+func (w *blockWalk) isSubtitle(block []byte) bool {
+	number, _ := readSize(block)
+	return slices.ContainsFunc(w.tracks, func(t *blockTrack) bool { return t.number == number && t.Type == "subtitle" })
 }
 
 // addBlock reads the start of a block. It returns false if the block is damaged.
