@@ -15,8 +15,8 @@ import (
 // WriteExtract writes a copy of a file that lacks most of the video data. Its audio, subtitles, attachments, chapters,
 // tags and [Timeline] are those of the file. It has no cues, so it must be read from its start.
 //
-// Whatever is unusual or damaged is copied as it is, so the extract may be as large as the file. The only errors are those
-// of w and f. After the head of the file and the elements that it points to, f is read only forwards.
+// From the first unusual or damaged element on, the file is copied as it is, so the extract may be as large as the file. The only
+// errors are those of w and f. After the head of the file and the elements that it points to, f is read only forwards.
 func WriteExtract(w io.Writer, f io.ReaderAt, size int64) error {
 	return writeExtract(w, f, size, media.VideoProbeBytes)
 }
@@ -28,7 +28,7 @@ func writeExtract(w io.Writer, f io.ReaderAt, size, probed int64) error {
 	if x.writeHead() {
 		x.writeClusters()
 	}
-	x.writeRest()
+	x.copy(&x.in, size)
 	return cmp.Or(file.Err, x.err, x.out.Flush())
 }
 
@@ -38,14 +38,14 @@ type extractor struct {
 	out *bufio.Writer
 	err error // of out
 
-	videos   map[uint64]bool // track number -> a block of it was seen
-	probed   int64           // bytes of packets that must still be kept whole
-	trailing []segmentPart   // after the first cluster, in order; they are moved or dropped
-	cluster  []byte          // the thinned start of the current cluster
+	videos  map[uint64]bool // track number -> a block of it was seen
+	probed  int64           // bytes of packets that must still be kept whole
+	moved   []int64         // offsets of the parts that the head has
+	cluster []byte          // the thinned start of the current cluster
 }
 
-// maxThinned is the most bytes of a cluster that are held in memory. The rest of it keeps its video.
-const maxThinned = 16 << 20
+// maxThinned is the most bytes of a cluster that are held in memory. Muxers write far smaller ones.
+const maxThinned = 32 << 20
 
 // unknownSegment is the header of a segment that lasts until the end of the file.
 var unknownSegment = []byte{0x18, 0x53, 0x80, 0x67, 0x01, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}
@@ -54,6 +54,12 @@ var unknownSegment = []byte{0x18, 0x53, 0x80, 0x67, 0x01, 0xff, 0xff, 0xff, 0xff
 var (
 	keptParts    = []uint64{idInfo, idTracks, idTags, idChapters, idAttachments}
 	droppedParts = []uint64{idSeekHead, idCues, idVoid, idCRC}
+)
+
+// Children that are kept as they are.
+var (
+	clusterFields = []uint64{idTimestamp, idPosition, idPreviousSize}
+	groupFields   = []uint64{idBlockDuration, idReference, 0xfa, 0xa4, 0x75a1, 0x75a2} // priority, codec state, additions and padding
 )
 
 // writeHead writes all that precedes the clusters. If the file is unusual, it writes nothing and returns false.
@@ -78,12 +84,9 @@ func (x *extractor) writeHead() bool {
 		}
 		if slices.Contains(keptParts, p.id) {
 			x.copy(&forwardReader{file: file, at: p.from}, p.to)
-		}
-		if p.from > first {
-			x.trailing = append(x.trailing, p)
+			x.moved = append(x.moved, p.from)
 		}
 	}
-	slices.SortFunc(x.trailing, func(a, b segmentPart) int { return cmp.Compare(a.from, b.from) })
 	x.in.at = first
 	return true
 }
@@ -119,42 +122,28 @@ func (x *extractor) findVideos(tracks []byte) {
 	}
 }
 
-// writeClusters writes the children of the segment up to the first unusual one.
+// writeClusters writes the children of the segment up to the first unusual element. Where readers go on
+// after damage depends on all later bytes.
 func (x *extractor) writeClusters() {
 	for !x.failed() {
-		x.skipTrailing()
 		id, head, end, ok := x.in.header(x.in.file.Size)
 		switch {
-		case !ok || len(x.trailing) > 0 && end > x.trailing[0].from:
+		case !ok:
 			return
 		case id == idCluster:
 			x.cluster = x.cluster[:0]
 			x.thinMaster(id, head, end)
 			x.write(x.cluster)
-			x.copy(&x.in, end)
-		case slices.Contains(droppedParts, id):
+			if x.in.at < end {
+				return
+			}
+		case slices.Contains(droppedParts, id) || slices.Contains(x.moved, x.in.at):
 			x.in.skipTo(end)
 		case slices.Contains(keptParts, id):
 			x.copy(&x.in, end)
 		default:
 			return
 		}
-	}
-}
-
-// writeRest copies the rest of the file, except for the parts that the head has.
-func (x *extractor) writeRest() {
-	for len(x.trailing) > 0 && !x.failed() {
-		x.copy(&x.in, x.trailing[0].from)
-		x.skipTrailing()
-	}
-	x.copy(&x.in, x.in.file.Size)
-}
-
-func (x *extractor) skipTrailing() {
-	for len(x.trailing) > 0 && x.trailing[0].from == x.in.at {
-		x.in.skipTo(x.trailing[0].to)
-		x.trailing = x.trailing[1:]
 	}
 }
 
@@ -182,7 +171,7 @@ func (x *extractor) thinChild(parent uint64, limit int64) bool {
 		x.thinMaster(id, head, end)
 	case parent == idCluster && id == idSimpleBlock, parent == idGroup && id == idBlock:
 		x.thinBlock(id, head, end)
-	case parent == idGroup || id == idTimestamp || id == idPosition || id == idPreviousSize:
+	case parent == idGroup && slices.Contains(groupFields, id), parent == idCluster && slices.Contains(clusterFields, id):
 		x.keep(end)
 	}
 	return x.in.at == end && !x.failed()
