@@ -28,10 +28,10 @@ type attempt struct {
 
 	// What was read from the input.
 	read          sourceData
-	times         []media.TrackTimes // by stream index; may be nil
-	subtitleFiles map[int]string     // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
-	joined        map[int]string     // stream index -> the file with the encoded track; see [Encoder.joinSounds]
-	fed           bool               // the audio changes its format, so it comes from a feeder
+	times         []media.TrackTimes  // by stream index; may be nil
+	subtitleFiles map[int]string      // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
+	joined        map[int]joinedSound // stream index -> the encoded track; see [Encoder.joinSounds]
+	fed           bool                // the audio changes its format, so it comes from a feeder
 
 	// The current pass, and what earlier ones have measured.
 	pass     int              // 1 or 2 in two-pass encoding; otherwise 0

@@ -20,8 +20,10 @@ func audioArgs(a attempt) []string {
 	}
 	var args []string
 	for i, sound := range a.tracks.Sounds() {
-		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) || a.joined[sound.Index] != "" {
+		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) {
 			args = append(args, "-c"+at, "copy")
+		} else if joined, ok := a.joined[sound.Index]; ok { // recent muxers of MP4 derive the precision of edit lists from the time base
+			args = append(args, "-c"+at, "copy", "-time_base"+at, "1/"+strconv.FormatInt(joined.rate, 10))
 		} else {
 			args = append(args, audioTrackArgs(a, at, sound)...)
 		}

@@ -3,10 +3,8 @@ package encode
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"os"
-	"slices"
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -118,7 +116,10 @@ func (p *passes) fitSize(ctx context.Context, a attempt, begin float64) error {
 // encode writes the output. Its progress starts at the fraction begin.
 func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 	m := p.encoder.invocation(a, outputArgs(a))
-	m.Inputs, p.report.JoinedSounds = slices.AppendSeq(m.Inputs, maps.Values(a.joined)), len(a.joined)
+	for _, joined := range a.joined {
+		m.Inputs = append(m.Inputs, joined.path)
+	}
+	p.report.JoinedSounds = len(a.joined)
 	_, err := p.pass(ctx, a, m, func(now ffmpeg.Progress) ffmpeg.Progress {
 		now.Fraction = begin + (1-begin)*now.Fraction
 		return now

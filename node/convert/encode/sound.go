@@ -22,7 +22,7 @@ import (
 // [Encoder.Audio] would, so all count the same samples. It encodes some frames more on both sides, and drops them.
 
 const (
-	warmUpFrames = 50 // after which the encoder's choice of windows and its rate no longer depend on where it began
+	warmUpFrames = 50 // after which the encoder chooses the same windows as that of the piece before
 	afterFrames  = 4  // that the encoder looks ahead
 	soundShift   = 1  // seconds added to all timestamps of a piece, so that none is negative
 

@@ -104,42 +104,49 @@ func writeSoundFile(path, dir string, piece plan.SoundPiece) (err error) {
 	return errors.Join(w.Flush(), binary.Write(out, binary.BigEndian, h))
 }
 
+// A joinedSound is a Matroska file with a whole encoded track.
+type joinedSound struct {
+	path string
+	rate int64 // samples per second
+}
+
 // joinSounds joins the pieces of each track that has all of them. The caller removes the files.
-func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]string {
-	joined := map[int]string{}
+func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound {
+	joined := map[int]joinedSound{}
 	for _, sound := range a.tracks.EncodedSounds() {
 		pieces := slices.DeleteFunc(slices.Clone(a.Sounds), func(s SoundFile) bool { return s.Track != sound.Index })
 		if len(pieces) == 0 || !a.skipVideo || !a.plan.AllowsSoundPieces() {
 			continue
 		}
 		path := a.Output + ".sound" + strconv.Itoa(sound.Index)
-		if err := joinSound(ctx, path, pieces); err != nil {
+		rate, err := joinSound(ctx, path, pieces)
+		if err != nil {
 			e.runner.Logger().InfoContext(ctx, "encoding an audio track without its pieces", "err", err)
 			e.runner.Discard(path)
 			continue
 		}
-		joined[sound.Index] = path
+		joined[sound.Index] = joinedSound{path, rate}
 	}
 	return joined
 }
 
-// joinSound writes the pieces of one track as a Matroska file.
-func joinSound(ctx context.Context, path string, pieces []SoundFile) (err error) {
+// joinSound writes the pieces of one track as a Matroska file, and returns its sample rate.
+func joinSound(ctx context.Context, path string, pieces []SoundFile) (rate int64, err error) {
 	if pieces[0].From != 0 || pieces[len(pieces)-1].To != 0 {
-		return errors.New("a piece is missing")
+		return 0, errors.New("a piece is missing")
 	}
 	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
 	var last *soundHeader
 	for _, piece := range pieces {
 		if last, err = appendSound(out, piece, last); err != nil || ctx.Err() != nil {
-			return errors.Join(err, ctx.Err())
+			return 0, errors.Join(err, ctx.Err())
 		}
 	}
-	return nil
+	return last.Rate, nil
 }
 
 // appendSound appends a piece to those before it. last is the header of the previous one, or nil.
@@ -172,7 +179,7 @@ func joinedInputs(a attempt) (args []string) {
 	for _, index := range slices.Sorted(maps.Keys(a.joined)) {
 		args = append(args, "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp", "1", "-itsoffset", strconv.Itoa(-soundShift))
 		args = append(args, ffmpeg.OwnGuardArgs(media.Matroska, ffmpeg.DemuxerNames[media.Matroska])...)
-		args = append(args, "-i", "file:"+a.joined[index])
+		args = append(args, "-i", "file:"+a.joined[index].path)
 	}
 	return args
 }

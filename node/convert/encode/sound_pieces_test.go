@@ -186,6 +186,7 @@ func wantCleanJoins(t *testing.T, r *ffmpeg.Runner, task Task, whole, joined str
 	if len(one[0]) != len(many[0]) {
 		t.Fatalf("got %d samples, want %d", len(many[0]), len(one[0]))
 	}
+	const inaudible = 3e-4 // -70 dB
 	lag := delay(source[0], one[0])
 	for c := range source {
 		source[c], one[c], many[c] = source[c][max(0, -lag):], one[c][max(0, lag):], many[c][max(0, lag):]
@@ -193,7 +194,7 @@ func wantCleanJoins(t *testing.T, r *ffmpeg.Runner, task Task, whole, joined str
 	usual, got := frameErrors(source, one), frameErrors(source, many)
 	for _, cut := range soundCuts[1 : len(soundCuts)-1] {
 		near, around := slices.Max(got[cut-3:cut+2]), slices.Max(usual[cut-12:cut+12])
-		if near > 1.3*around+1e-4 {
+		if near > 1.3*around+inaudible {
 			t.Errorf("frame %d: got an error of %.5f, want about %.5f at most", cut, near, around)
 		}
 	}

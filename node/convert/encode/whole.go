@@ -93,8 +93,8 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		if err == nil {
 			tried.joined = e.joinSounds(ctx, tried)
 			tried.tracks, err = work.run(ctx, tried)
-			for _, path := range tried.joined {
-				e.runner.Discard(path)
+			for _, joined := range tried.joined {
+				e.runner.Discard(joined.path)
 			}
 		}
 		report := work.report
