@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
+	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
@@ -63,6 +64,10 @@ var beforehand = map[string]func(r *apitest.Rig, q *apitest.Request){
 	},
 	"PATCH /files/:id": func(_ *apitest.Rig, q *apitest.Request) {
 		q.Body, q.Header = "0123456789", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Offset", "0"}
+	},
+	"PUT /files/:id/tail": func(r *apitest.Rig, q *apitest.Request) {
+		header := []string{"Tus-Resumable", "1.0.0", "Upload-Length", "10", "Upload-Metadata", "filename YS5ta3Y=,temporary dHJ1ZQ=="}
+		q.Path, q.Body = r.Do(apitest.Request{Method: "POST", Path: "/files/", As: "ana", Header: header}).Want(201).Header.Get("Location")+"/tail", "89"
 	},
 	"POST /w/:token/files": func(r *apitest.Rig, q *apitest.Request) {
 		_, token := r.AddShare("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
@@ -115,6 +120,7 @@ func example(t *testing.T, rt endpoint.Route, kind string, body json.RawMessage)
 			_, err := io.WriteString(w, "a backup")
 			return err
 		}
+		c.BeginEarly = func(context.Context, state.Upload, string, io.Reader) (int64, error) { return 0, nil }
 	})
 	q := aRequest(r, rt)
 	if q.As = "ana"; rt.Right == auth.Admin {

@@ -37,7 +37,7 @@ func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	class := c.plan.CostClass()
-	if c.splitIntoSegments(x, class, 0, []int{10_000}); len(c.tasks) < 380 {
+	if c.splitIntoSegments(x, class, 0, []int{10_000}, state.FilmLevel); len(c.tasks) < 380 {
 		t.Fatalf("%d tasks: %s, want at least 380 tasks", len(c.tasks), c.whole)
 	}
 	c.estimateMemory()

@@ -163,6 +163,19 @@ func (m *mesh) View() *state.View { return m.state.View() }
 
 func (m *mesh) LinkServed(blobs.Ref, string) bool { return false }
 
+func (m *mesh) Chunks(_ context.Context, b blobs.Blob) ([]blobs.Ref, error) {
+	return make([]blobs.Ref, blobs.ChunkCount(b.Size)+1), nil
+}
+
+// LinkChunk fails, as on a disk without hard links.
+func (m *mesh) LinkChunk(context.Context, blobs.Ref, blobs.Ref, string) error {
+	return errors.ErrUnsupported
+}
+
+func (m *mesh) Sound(context.Context, encode.Task, plan.SoundPiece, func(ffmpeg.Progress)) (encode.Report, error) {
+	return encode.Report{}, errors.ErrUnsupported
+}
+
 func (m *mesh) Reserve(int64) (func(), error) { return func() {}, nil }
 
 func (m *mesh) Fill(_ context.Context, ref blobs.Ref, path string) error {

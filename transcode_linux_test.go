@@ -1,0 +1,169 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/nodetest"
+	"malla/node/nodetest/mount"
+	"malla/node/nodetest/suite"
+	"malla/node/tools/testmedia"
+)
+
+// An aloneRig runs malla transcode without a mesh on a film with the bit rate of a Blu-ray.
+type aloneRig struct {
+	t                       *testing.T
+	home, cache, film, into string
+	size                    int64
+}
+
+func newAloneRig(t *testing.T) *aloneRig {
+	suite.Slow(t)
+	t.Parallel()
+	r := &aloneRig{t: t, home: t.TempDir(), cache: t.TempDir(), film: filepath.Join(t.TempDir(), "a.mkv"), into: t.TempDir()}
+	if err := testmedia.BluRay.Scaled(480).Write(t.Context(), r.film, 48); err != nil {
+		t.Fatal(err)
+	}
+	info, err := os.Stat(r.film)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.size = info.Size()
+	return r
+}
+
+// splitAlone makes a new node split the film, even if it has few processors.
+var splitAlone = []string{"--preset", "veryslow", "--audio-languages", "es"}
+
+// command returns the command. A line of bash runs before each segment. At the end, a shell prints what all
+// its processes have read and written.
+func (r *aloneRig) command(result, beforeSegment string, flags ...string) *exec.Cmd {
+	tools, bin := ffmpegtest.FastSegments(r.t, "ultrafast", beforeSegment), r.t.TempDir()
+	if err := os.Symlink(tools.FFmpeg, filepath.Join(bin, "ffmpeg")); err != nil {
+		r.t.Fatal(err)
+	}
+	args := slices.Concat([]string{"-c", `"$@" && cat /proc/$$/io`, "sh", os.Args[0], "transcode", r.film, filepath.Join(r.into, result), "--json"}, flags)
+	cmd := exec.CommandContext(r.t.Context(), "sh", args...)
+	cmd.Env = []string{"MALLA_TEST_MAIN=1", "HOME=" + r.home, "XDG_CACHE_HOME=" + r.cache, "PATH=" + bin + ":" + os.Getenv("PATH")}
+	return cmd
+}
+
+func number(text []byte, after string) float64 {
+	found := regexp.MustCompile(after + `: ?(\d+)`).FindSubmatch(text)
+	if found == nil {
+		return 0
+	}
+	n, _ := strconv.ParseFloat(string(found[1]), 64)
+	return n
+}
+
+// wantOnly wants these results, and nothing else that the command has written.
+func (r *aloneRig) wantOnly(results ...string) {
+	r.t.Helper()
+	entries, _ := os.ReadDir(r.into)
+	if !slices.EqualFunc(entries, results, func(e os.DirEntry, name string) bool { return e.Name() == name }) {
+		r.t.Errorf("got %v, want %v", entries, results)
+	}
+	if left, _ := os.ReadDir(filepath.Join(r.cache, "malla/transcode")); len(left) > 0 {
+		r.t.Errorf("left in the cache: %v, want nothing", left)
+	}
+	for _, name := range results {
+		if facts, err := testmedia.Probe(r.t.Context(), filepath.Join(r.into, name)); err != nil || facts.Check(filepath.Ext(name)[1:], 48) != nil {
+			r.t.Errorf("%s: got %+v, %v, want the whole film", name, facts, err)
+		}
+	}
+}
+
+func TestTranscodeAloneDoesNotCopyTheFilm(t *testing.T) {
+	r := newAloneRig(t)
+	said, err := r.command("b.mkv", "", splitAlone...).CombinedOutput()
+	if err != nil || number(said, `"segments"`) < 2 {
+		t.Fatalf("got %v: %s, want segments", err, said)
+	}
+	if written := number(said, "wchar") / float64(r.size); written > 0.2+3*number(said, `"output_size_bytes"`)/float64(r.size) {
+		t.Errorf("got %.2f times the film written, want little more than the result: %s", written, said)
+	}
+	said, err = r.command("c.mkv", "").CombinedOutput()
+	if read, written := number(said, "rchar")/float64(r.size), number(said, "wchar")/float64(r.size); err != nil || read > 2.2 || written > 1.2 {
+		t.Errorf("a copy: got %.2f times the film read and %.2f times written, %v: %s", read, written, err, said)
+	}
+	if said, err = r.command("c.mkv", "").CombinedOutput(); err != nil || !bytes.Contains(said, []byte(`"status":"skipped"`)) {
+		t.Errorf("got %v: %s, want the finished file recognised", err, said)
+	}
+	r.wantOnly("b.mkv", "c.mkv")
+}
+
+// parts returns the finished parts in the cache.
+func (r *aloneRig) parts() []string {
+	found, _ := filepath.Glob(filepath.Join(r.cache, "malla/transcode/*/data/local/*/"+strings.Repeat("?", 64)))
+	return found
+}
+
+// lastSegmentsWait holds up the segments from the 40th second on.
+const lastSegmentsWait = `[[ $* != *"-ss 4"[0-9].* ]] || exec tail -f /dev/null`
+
+// startUntilHeldUp starts a command that cannot finish, and waits until it has some parts.
+func (r *aloneRig) startUntilHeldUp() (*exec.Cmd, *bytes.Buffer) {
+	cmd, said := r.command("b.mkv", lastSegmentsWait, splitAlone...), &bytes.Buffer{}
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = said, said, &syscall.SysProcAttr{Setpgid: true}
+	if err := cmd.Start(); err != nil {
+		r.t.Fatal(err)
+	}
+	nodetest.Eventually(r.t, "some parts are finished", func() error {
+		if len(r.parts()) < 3 {
+			return os.ErrNotExist
+		}
+		return nil
+	})
+	return cmd, said
+}
+
+func TestTranscodeAloneResumesAfterACrash(t *testing.T) {
+	r := newAloneRig(t)
+	cmd, _ := r.startUntilHeldUp()
+	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL); err != nil || cmd.Wait() == nil {
+		t.Fatalf("got %v, want it killed", err)
+	}
+	first := `[[ $* == *"-ss "* ]] || exit 1` // the first segment must not be encoded again
+	if said, err := r.command("b.mkv", first, splitAlone...).CombinedOutput(); err != nil || bytes.Contains(said, []byte("redone")) {
+		t.Fatalf("got %v: %s, want it resumed", err, said)
+	}
+	r.wantOnly("b.mkv")
+}
+
+func TestTranscodeAloneFailsIfTheSourceChanges(t *testing.T) {
+	r := newAloneRig(t)
+	cmd, said := r.startUntilHeldUp()
+	f, err := os.OpenFile(r.film, os.O_WRONLY, 0)
+	if err == nil {
+		_, err = f.WriteAt([]byte("changed"), r.size/3)
+	}
+	if f.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); err == nil || !strings.Contains(said.String(), "changed during the conversion") {
+		t.Errorf("got %v: %s, want the change noticed", err, said)
+	}
+	r.wantOnly()
+}
+
+func TestTranscodeAloneNeedsLittleSpace(t *testing.T) {
+	r := newAloneRig(t)
+	r.cache, r.into = mount.Temp(t, "-t", "tmpfs", "-o", "size=400m", "tmpfs"), mount.Temp(t, "-t", "tmpfs", "-o", "size=100m", "tmpfs")
+	if said, err := r.command("b.mkv", "").CombinedOutput(); err == nil || !bytes.Contains(said, []byte("the result needs at least 1")) {
+		t.Errorf("a copy: got %v: %s, want the space that it needs", err, said)
+	}
+	if said, err := r.command("b.mkv", "", splitAlone...).CombinedOutput(); err != nil {
+		t.Errorf("got %v: %s, want it to work without space for the source", err, said)
+	}
+	r.wantOnly("b.mkv")
+}
