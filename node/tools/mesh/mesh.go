@@ -43,6 +43,8 @@ type Config struct {
 	Prepare func(data string) error // called with each data directory before the node's first start; nil: start with an empty one
 	Apart   bool                    // run each node in its own network namespace, so that it can be disconnected
 	Ailing  bool                    // the binary was built by package faultinject and supports [Mesh.Ail]
+	Rate    float64                 // bytes per second that each node, and a client, can send and receive; needs Apart and tc; 0: no limit
+	Path    string                  // folder in which the nodes look for programs first; empty: none
 	Wired   bool                    // proxy the traffic between nodes, to cut, delay or drop it; needs Linux and root
 
 	ConvertOnly bool // reserve a place for one more node, which only converts and which Len does not count
@@ -174,7 +176,10 @@ func (m *Mesh) place() error {
 	}
 	if m.cfg.Apart {
 		var err error
-		if m.network, err = newNetwork(len(m.nodes)); err != nil {
+		if m.network, err = newNetwork(m.machines()); err != nil {
+			return errors.Join(err, m.Stop())
+		}
+		if err := m.limitLines(); err != nil {
 			return errors.Join(err, m.Stop())
 		}
 		for i, n := range m.nodes {
@@ -333,6 +338,9 @@ func (m *Mesh) environment(i int) []string {
 		if !strings.HasPrefix(e, "MALLA_") {
 			env = append(env, e)
 		}
+	}
+	if m.cfg.Path != "" {
+		env = append(env, "PATH="+m.cfg.Path+string(os.PathListSeparator)+os.Getenv("PATH"))
 	}
 	if m.cfg.Ailing {
 		env = append(env, faultinject.Variable+"="+m.ailment(i))

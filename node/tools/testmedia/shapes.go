@@ -24,6 +24,7 @@ type Shape struct {
 	filter    string  // follows the pattern
 	video     string  // options of the encoder
 	sounds    []sound
+	silent    bool
 	subtitles string // encoder
 	chapters  bool
 	muxer     string // its options
@@ -73,6 +74,22 @@ func (s Shape) Scaled(height int) Shape {
 	return s
 }
 
+// Miniature returns [BluRay] for measuring how bytes move. It has all tracks and the full bit rate, but costs
+// little to encode: the picture is small and the audio silent. Four keyframes a second let a short film
+// be cut in many places.
+func Miniature() Shape {
+	s := BluRay.Scaled(216)
+	s.Name, s.Megabits, s.silent = "miniature", 32, true
+	s.video = strings.Replace(s.video, "keyint=24", "keyint=6", 1)
+	return s
+}
+
+// ForMP4 returns the shape with one stereo AAC track and no subtitles, so that MP4 can hold a copy of all its tracks.
+func (s Shape) ForMP4() Shape {
+	s.Name, s.sounds, s.subtitles = s.Name+"-aac", Phone.sounds, ""
+	return s
+}
+
 // Write creates a film. A long one repeats its pictures and sound, so it costs little more than its bytes.
 func (s Shape) Write(ctx context.Context, path string, seconds float64) error {
 	dir, err := os.MkdirTemp(filepath.Dir(path), ".shape-")
@@ -86,7 +103,7 @@ func (s Shape) Write(ctx context.Context, path string, seconds float64) error {
 	}
 	inputs, options := []string{"-f", "concat", "-auto_convert", "0", "-i", video}, "-c copy -map 0"
 	for i, track := range s.sounds {
-		file, err := track.write(ctx, dir, i, seconds)
+		file, err := track.write(ctx, filepath.Join(dir, fmt.Sprint(i)), s.noise(i, track.channels), seconds)
 		if err != nil {
 			return err
 		}
@@ -128,17 +145,26 @@ func (s Shape) writeVideo(ctx context.Context, dir string, seconds float64) (str
 		os.WriteFile(script, []byte(strings.Repeat(entry, int(repeats))), 0o600))
 }
 
-// write returns a Matroska or MP4 file with the track.
-func (s sound) write(ctx context.Context, dir string, number int, seconds float64) (string, error) {
-	const loop = 3.2 // seconds: whole frames of every codec
-	graph, names := "", ""
-	for c := range s.channels {
-		graph += fmt.Sprintf("anoisesrc=c=pink:a=0.3:d=%g:seed=%d[c%d];", loop, 10*number+c+1, c)
+// loop is the length in seconds of the audio that a track repeats: whole frames of every codec.
+const loop = 3.2
+
+// noise returns the filter graph that makes one loop of a track.
+func (s Shape) noise(number, channels int) string {
+	graph, names, volume := "", "", 0.3
+	if s.silent {
+		volume = 0
+	}
+	for c := range channels {
+		graph += fmt.Sprintf("anoisesrc=c=pink:a=%g:d=%g:seed=%d[c%d];", volume, loop, 10*number+c+1, c)
 		names += fmt.Sprintf("[c%d]", c)
 	}
-	graph += fmt.Sprintf("%sjoin=%d:%s", names, s.channels, map[int]string{2: "stereo", 6: "5.1(side)"}[s.channels])
+	return graph + fmt.Sprintf("%sjoin=%d:%s", names, channels, map[int]string{2: "stereo", 6: "5.1(side)"}[channels])
+}
+
+// write returns a Matroska or MP4 file with the track. Its path begins with stem.
+func (s sound) write(ctx context.Context, stem, graph string, seconds float64) (string, error) {
 	codec, _, _ := strings.Cut(s.encoder, " ")
-	raw := filepath.Join(dir, fmt.Sprint(number, ".", strings.Replace(codec, "truehd", "thd", 1)))
+	raw := stem + "." + strings.Replace(codec, "truehd", "thd", 1)
 	if err := ffmpeg(ctx, append(strings.Fields("-filter_complex "+graph+" -c:a "+s.encoder), raw)...); err != nil {
 		return "", err
 	}
