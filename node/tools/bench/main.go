@@ -51,10 +51,15 @@ type settings struct {
 	peers       []string
 	songSeconds int
 	cases       []string
+
+	filmSeconds float64
+	stretch     float64
+	plot        string
 }
 
-// allCases are those of the parts transcode, speedup and collection.
-var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes")
+// allCases are those of the parts transcode, speedup, collection and film.
+var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes " +
+	"alone 3 8 32 simulated tenfold")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 
@@ -109,6 +114,12 @@ var parts = []part{
 	{"failover", "kill -9 of the leader of three nodes until a write through each survivor (some minutes)", true, time.Hour, failover},
 	{"transcode", "malla transcode on one node beside ffmpeg: five codecs, a folder, and a song beside ten films", true, 3 * time.Hour, transcodePart},
 	{"speedup", "malla transcode on one and four slow nodes, on unequal ones, and while one is killed (a quarter of an hour)", true, time.Hour, speedup},
+	{
+		"film",
+		"malla transcode of a large film: without a mesh beside ffmpeg, and on 1 to 32 nodes beside the limit of line and processors " +
+			"(half an hour; needs Linux, 15 GB of disk, and root and tc for the cases 3, 8, 32 and simulated)",
+		true, 3 * time.Hour, filmPart,
+	},
 }
 
 func main() {
@@ -118,14 +129,17 @@ func main() {
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, collection: which cases")
-	flag.IntVar(&s.runs, "runs", 5, "single, transcode, blobs, proposals, peers: runs of each, of which the median counts")
-	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode: length of the film; the song, and the film of speedup, are five times as long")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, collection, film: which cases")
+	flag.IntVar(&s.runs, "runs", 5, "single, transcode, blobs, proposals, peers, film: runs of each, of which the median counts")
+	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode, film: length of the 720p film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")
 	flag.IntVar(&s.songs, "songs", 3000, "collection: how many songs")
 	flag.IntVar(&s.films, "films", 6, "fairness: how many films")
 	flag.Float64Var(&s.cores, "cores", 0.4, "speedup: of each node")
 	flag.StringVar(&s.film, "film", "light", "speedup: light, for a film of little work a segment, or full")
+	flag.Float64Var(&s.filmSeconds, "film-seconds", 120, "film: length of the remux, which has 4 MB a second; the other large films grow with it")
+	flag.Float64Var(&s.stretch, "stretch", 1, "film: makes lines and processors so many times slower, for a machine that cannot keep up")
+	flag.StringVar(&s.plot, "plot", "", "film: write an SVG of the case simulated to this file")
 	flag.IntVar(&s.size, "size", 2000, "blobs: MB of the file")
 	flag.IntVar(&s.ranges, "ranges", 1000, "blobs: how many random ranges of 1 MB")
 	flag.IntVar(&s.items, "items", 1_000_000, "state: how many items, and as many finished jobs")
@@ -187,6 +201,9 @@ func usageOf(s settings) error {
 	}
 	if s.runs < 1 {
 		return errors.New("-runs must be at least 1")
+	}
+	if s.filmSeconds < 8 || s.stretch <= 0 {
+		return errors.New("-film-seconds must be at least 8, and -stretch above 0")
 	}
 	if s.rounds < 1 {
 		return errors.New("-rounds must be at least 1")
