@@ -105,7 +105,7 @@ func (b *filmBench) plainFFmpeg(ctx context.Context, c aloneCase) (took, sync fl
 
 // splitAlone counts the bytes of a remux that is split. Time does not count, so the encoder is simulated.
 func (b *filmBench) splitAlone(ctx context.Context) error {
-	film, err := b.shaped(ctx, testmedia.Miniature(), b.filmSeconds)
+	film, err := b.shaped(ctx, testmedia.Miniature(), 2*b.filmSeconds) // a single node does not split less
 	if err != nil {
 		return err
 	}

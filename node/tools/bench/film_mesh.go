@@ -111,13 +111,17 @@ func (b *filmBench) onMesh(ctx context.Context, c meshCase, film filmFile) (run 
 	if err != nil {
 		return run, err
 	}
-	// With two slots, a node fetches or checks one segment while it encodes another.
-	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: c.nodes, Apart: true, Rate: film.bytes / c.upload, Path: path, Flags: []string{"--slots", "2"}})
+	// With two slots, a node fetches or checks one segment while it encodes another. Short timeouts between nodes
+	// would expire whenever this machine is busy.
+	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: c.nodes, Later: max(0, c.nodes-3), Apart: true, Rate: film.bytes / c.upload, Path: path,
+		Flags: []string{"--slots", "2", "--raft-timing", "wan"}})
 	if err != nil {
 		return run, err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	retry.Sleep(ctx, gossipTime)
+	if err := m.joinAll(ctx); err != nil {
+		return run, err
+	}
 	run = meshRun{meshCase: c, film: film}
 	if err := run.measure(ctx, b.settings, m, filepath.Join(path, "ffmpeg")); err != nil {
 		return run, fmt.Errorf("%d nodes: %w", c.nodes, err)
@@ -126,8 +130,22 @@ func (b *filmBench) onMesh(ctx context.Context, c meshCase, film filmFile) (run 
 	return run, nil
 }
 
-// gossipTime is how long new nodes need to learn each other's slots and encoders.
-const gossipTime = 6 * time.Second
+// joinAll starts the remaining nodes one by one, since many at once overload a small machine. It returns
+// when they have had time to learn each other's slots and encoders.
+func (r *rig) joinAll(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	for i := range r.Len() {
+		if err := errors.Join(r.Restart(i), r.Ready(ctx, i)); err != nil {
+			return err
+		}
+	}
+	const gossipTime = 6 * time.Second
+	before := r.Spent()
+	retry.Sleep(ctx, gossipTime)
+	say("  %d nodes are ready, and use %.2f cores while idle", r.Len(), (r.Spent()-before).Seconds()/gossipTime.Seconds())
+	return ctx.Err()
+}
 
 // measure runs the command while it limits the processors and watches the lines.
 func (r *meshRun) measure(ctx context.Context, s settings, m *rig, script string) error {

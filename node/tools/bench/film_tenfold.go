@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -52,7 +51,9 @@ func (b *filmBench) unthrottled(ctx context.Context, film filmFile, nodes int) (
 			return run, err
 		}
 		defer func() { err = errors.Join(err, c.mesh.Close()) }()
-		retry.Sleep(ctx, gossipTime)
+		if err := c.mesh.joinAll(ctx); err != nil {
+			return run, err
+		}
 	}
 	if run, err = b.transcodeFilm(ctx, c); err == nil {
 		say("  %s on %d nodes: %.1f s, %d segments", megabytes(film.bytes), nodes, run.seconds, run.job.Segments)
