@@ -37,6 +37,10 @@ type meshRun struct {
 	busy       float64  // share of this machine's CPU time that the nodes used
 }
 
+func (c meshCase) title() string {
+	return fmt.Sprintf("mesh of %d, %s encoder", c.nodes, c.encoder.name)
+}
+
 // minute returns the seconds that stand for one minute of the real film.
 func (c meshCase) minute() float64 { return c.upload / uploadMinutes }
 
@@ -106,7 +110,7 @@ func (b *filmBench) meshFilm(ctx context.Context) (filmFile, error) {
 // onMesh converts the film on a new mesh, and prints the result.
 func (b *filmBench) onMesh(ctx context.Context, c meshCase, film filmFile) (run meshRun, err error) {
 	c.upload *= b.stretch
-	say("  %d nodes, %s encoder: the limit is %.0f s", c.nodes, c.encoder.name, limitMinutes(c.nodes)*c.minute())
+	say("  %s: the limit is %.0f s", c.title(), limitMinutes(c.nodes)*c.minute())
 	path, err := c.encoder.install(b.dir, film, awaitRelease)
 	if err != nil {
 		return run, err
@@ -143,7 +147,7 @@ func (r *rig) joinAll(ctx context.Context) error {
 	const gossipTime = 6 * time.Second
 	before := r.Spent()
 	retry.Sleep(ctx, gossipTime)
-	say("  %d nodes are ready, and use %.2f cores while idle", r.Len(), (r.Spent()-before).Seconds()/gossipTime.Seconds())
+	say("  the mesh of %d is ready, and uses %.2f cores while idle", r.Len(), (r.Spent()-before).Seconds()/gossipTime.Seconds())
 	return ctx.Err()
 }
 

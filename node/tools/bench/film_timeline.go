@@ -85,7 +85,7 @@ func (r meshRun) timeline() []span {
 
 // printMeshRun prints the timeline and the bytes of each machine, and adds the goals.
 func (b *filmBench) printMeshRun(r meshRun) {
-	name, limit := fmt.Sprintf("%d nodes, %s encoder", r.nodes, r.encoder.name), limitMinutes(r.nodes)*r.minute()
+	name, limit := r.title(), limitMinutes(r.nodes)*r.minute()
 	b.out.title("%s: %s to %s, lines of %.1f MB/s", name, megabytes(r.film.bytes), megabytes(r.result), r.film.bytes/r.upload/1e6)
 	fmt.Fprintf(b.out.to, "%.1f s stand for one minute with 30 GB. The limit is %.1f s. ", r.minute(), limit)
 	if r.plain != nil {
