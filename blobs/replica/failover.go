@@ -42,7 +42,7 @@ type fetchMode int
 
 const (
 	fetchHedged     fetchMode = iota // for a waiting user: hedge slow requests
-	fetchSequential                  // for repair: one node at a time
+	fetchSequential                  // for repair and conversions: one node at a time
 	fetchSingleNode                  // all bytes from one node, to find out which node sends wrong data
 )
 

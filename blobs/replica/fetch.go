@@ -131,6 +131,9 @@ func (r *Replica) fetch(ctx context.Context, w fetchRequest) (blobs.Chunk, error
 	if r.cfg.Cache != nil {
 		w.stores = append(w.stores, r.cfg.Cache)
 	}
+	if blobs.IsTemporary(ctx) { // lines are full while a film is converted, so a second request would only add to that
+		w.mode = fetchSequential
+	}
 	r.hedges.earn()
 	return r.fetchInto(ctx, m, w)
 }

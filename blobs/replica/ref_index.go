@@ -111,7 +111,7 @@ func (n *refIndex) read(ctx context.Context, unread []blobs.Blob, none *lossTrac
 		b, start := n.blobs[blob.Ref], time.Now()
 		if failing <= moveFor {
 			b.tried = n.round
-			m, err := n.manifest(ctx, blob.Ref)
+			m, err := n.manifest(blobs.Temporary(ctx, b.copies.Temporary), blob.Ref)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}

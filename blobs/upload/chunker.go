@@ -160,7 +160,7 @@ func (c *chunker) endChunk(ctx context.Context) error {
 	err = errors.Join(err, c.part.Close())
 	c.part, c.release = nil, func() {}
 	state, stateErr := c.whole.(encoding.BinaryMarshaler).MarshalBinary()
-	if err := errors.Join(err, stateErr, c.waitUntil(c.maxPending()-1)); err != nil {
+	if err := errors.Join(err, stateErr, c.waitUntil(c.maxPending(ctx)-1)); err != nil {
 		release()
 		return err
 	}
@@ -221,11 +221,14 @@ func (c *chunker) reuse(ctx context.Context, refs []blobs.Ref, n int64) error {
 }
 
 // maxParallel is the largest number of chunks of one upload that are replicated at once.
-const maxParallel = 2
+const maxParallel = 4
 
-func (c *chunker) maxPending() int {
+func (c *chunker) maxPending(ctx context.Context) int {
 	if c.parallel == nil || len(c.pending) == 0 {
 		return 1
+	}
+	if blobs.IsTemporary(ctx) { // its holders are busy fetching segments, and one slow one must not hold up the line
+		return maxParallel
 	}
 	return min(c.parallel(), maxParallel)
 }

@@ -9,8 +9,10 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -38,6 +40,7 @@ type filmRig struct {
 	mu    sync.Mutex // guards the fields below
 	phase string     // a kind of task, "upload" or "download"
 	act   func(node int)
+	acted chan struct{} // nil until act is called
 }
 
 const filmSeconds = 24
@@ -75,7 +78,7 @@ func (f *filmRig) writeFilm(name string, seconds float64, options ...string) {
 	f.size = info.Size()
 }
 
-// during calls act once, with the node that is at work, when a phase has begun. The phase waits for it.
+// during calls act once, with the node that is at work, when a phase has begun. Nothing else begins meanwhile.
 func (f *filmRig) during(phase string, act func(node int)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -84,20 +87,17 @@ func (f *filmRig) during(phase string, act func(node int)) {
 
 func (f *filmRig) reached(ctx context.Context, phase string, node int) {
 	f.mu.Lock()
-	act := f.act
-	if f.phase != phase {
-		act = nil
-	} else {
-		f.phase = ""
+	if f.phase == phase {
+		f.phase, f.acted = "", make(chan struct{})
+		go func() { f.act(node); close(f.acted) }()
 	}
+	acted := f.acted
 	f.mu.Unlock()
-	if act == nil {
+	if acted == nil {
 		return
 	}
-	done := make(chan struct{})
-	go func() { act(node); close(done) }()
 	select {
-	case <-done:
+	case <-acted:
 	case <-ctx.Done(): // killing a node waits for its tasks
 	}
 }
@@ -109,10 +109,9 @@ func (f *filmRig) wantRightFilm(source, result string) {
 		f.t.Errorf("the phase %s never began", f.phase)
 	}
 	f.mu.Unlock()
-	want, err := testmedia.Pictures(f.t.Context(), f.at(source))
-	got, unread := testmedia.Pictures(f.t.Context(), f.at(result))
-	if err != nil || unread != nil || testmedia.SameTimes(got, want) != nil {
-		f.t.Errorf("got %d frames, want %d: %v, %v, %v", len(got), len(want), err, unread, testmedia.SameTimes(got, want))
+	want := f.frameTimes(source)
+	if err := testmedia.SameTimes(f.frameTimes(result), want); err != nil {
+		f.t.Error(err)
 	}
 	scores := f.ffmpegOutput(source, "-lavfi [0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]ssim=- -an -sn -f null", "-i", f.at(result))
 	if good := bytes.Count(scores, []byte("All:0.9")); good != len(want) {
@@ -125,6 +124,19 @@ func (f *filmRig) wantRightFilm(source, result string) {
 		}
 	}
 	f.wantNothingBut(source, result)
+}
+
+// frameTimes returns when the frames of a film are shown, in seconds.
+func (f *filmRig) frameTimes(file string) (times []float64) {
+	out, err := exec.Command("ffprobe", "-v", "error", "-select_streams", "v", "-show_entries", "packet=pts_time", "-of", "default=nw=1:nk=1", f.at(file)).Output()
+	for _, text := range strings.Fields(string(out)) {
+		at, _ := strconv.ParseFloat(text, 64)
+		times = append(times, at)
+	}
+	if slices.Sort(times); err != nil || len(times) < 23*filmSeconds {
+		f.t.Fatalf("%s: got %d frames, %v, want the whole film", file, len(times), err)
+	}
+	return times
 }
 
 func (f *filmRig) wantNothingBut(names ...string) {
@@ -287,14 +299,13 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 }
 
 func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for name, row := range map[string]struct{ file, options string }{
 		"index at the end":   {"a.mp4", "-sn"},
 		"index at the start": {"a.mp4", "-sn -movflags +faststart"},
 		"cues at the start":  {"a.mkv", "-reserve_index_space 100000"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "index_at_the_end")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm(row.file, filmSeconds, strings.Fields(row.options)...)
 				f.wantEarlyStart(f.transcodeJob(row.file, "b.mkv", splitFilm...))
@@ -305,19 +316,18 @@ func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
 }
 
 func TestLargeFilmWaitsForItsUploadIfItMust(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	const gap = `-bsf:v setts=pts=PTS+if(between(PTS\,15080\,15300)\,12\,0)` // the cues do not show that some frames are late
 	for name, row := range map[string]struct {
 		options, flags string
 		jobs           int
 	}{"uneven frames": {gap, "", 2}, "no cues": {"-live 1", "", 1}, "crop": {"", "--crop auto", 1}} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "uneven_frames")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", filmSeconds, strings.Fields(row.options)...)
 				job := f.transcodeJob("a.mkv", "b.mkv", append(strings.Fields(row.flags), splitFilm...)...)
-				if f.wantEncodedOnce(job); f.jobs() != row.jobs {
-					t.Errorf("got %d jobs, want %d", f.jobs(), row.jobs)
+				if f.jobs() != row.jobs || job.Redone != "" || row.jobs == 1 && job.Segments < 3 {
+					t.Errorf("got %d jobs, the last %+v, want %d", f.jobs(), job, row.jobs)
 				}
 				f.wantRightFilm("a.mkv", "b.mkv")
 			})
@@ -340,7 +350,7 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 	for _, phase := range filmPhases {
 		for _, victim := range []string{"receiver", "assembler"} {
 			t.Run(victim+" "+phase, func(t *testing.T) {
-				suite.LongExcept(t, "receiver_upload", "receiver_download")
+				suite.LongExcept(t, "receiver_download")
 				killed := slices.Index([]string{"receiver", "assembler"}, victim)
 				withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 					f.writeFilm("a.mkv", filmSeconds)
@@ -368,10 +378,9 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 }
 
 func TestLargeFilmResumesAfterEachPhase(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, phase := range filmPhases {
 		t.Run(phase, func(t *testing.T) {
-			suite.LongExcept(t, "upload")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", filmSeconds)
 				ctx, interrupt := context.WithCancel(t.Context())
@@ -423,6 +432,7 @@ func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
 	suite.Slow(t)
 	for _, dies := range []bool{false, true} {
 		t.Run(fmt.Sprint("its node dies: ", dies), func(t *testing.T) {
+			suite.LongExcept(t, "its_node_dies:_true")
 			withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", filmSeconds)
 				served := t.TempDir()
@@ -448,8 +458,8 @@ func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
 					f.during("segment", func(int) { f.mesh.Node(2).Kill() })
 				}
 				job := f.transcodeJob("a.mkv", "b.mkv", splitFilm...)
-				if frames, err := testmedia.Pictures(t.Context(), f.at("b.mkv")); len(frames) < 23*filmSeconds || f.gone.Load() != want || job.Segments < 3 {
-					t.Errorf("got %d frames from %d segments, %v, and %d bytes sent, want %d bytes", len(frames), job.Segments, err, f.gone.Load(), want)
+				if err := testmedia.SameTimes(f.frameTimes("b.mkv"), f.frameTimes("a.mkv")); err != nil || f.gone.Load() != want || job.Segments < 3 {
+					t.Errorf("got %v from %d segments, and %d bytes sent, want %d bytes", err, job.Segments, f.gone.Load(), want)
 				}
 			})
 		})

@@ -1,6 +1,7 @@
 package uploads
 
 import (
+	"cmp"
 	"errors"
 	"sync"
 	"time"
@@ -9,15 +10,17 @@ import (
 )
 
 // During a request, the record is updated every saveChunks chunks (64 MiB). On a slow connection, a
-// stored chunk waits at most saveAfter.
+// stored chunk waits at most saveAfter. Tasks may be waiting for the chunks of a temporary upload.
 const (
-	saveChunks = 8
-	saveAfter  = 2 * time.Second
+	saveChunks         = 8
+	saveAfter          = 2 * time.Second
+	saveTemporaryAfter = 250 * time.Millisecond
 )
 
 // A saver updates the record of an upload during one request.
 type saver struct {
-	save func() error
+	save  func() error
+	after time.Duration // replaces saveAfter; may be 0
 
 	mu      sync.Mutex // guards the fields below, and is held while saving
 	unsaved int        // chunks
@@ -32,7 +35,7 @@ func (s *saver) stored() error {
 	if s.unsaved++; s.unsaved >= saveChunks {
 		s.flush()
 	} else if s.timer == nil {
-		s.timer = time.AfterFunc(saveAfter, func() {
+		s.timer = time.AfterFunc(cmp.Or(s.after, saveAfter), func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.flush()

@@ -104,6 +104,9 @@ func (m *Manager) Append(ctx context.Context, id string, offset int64, r io.Read
 		}
 		return m.Save(ctx, id)
 	}}
+	if blobs.IsTemporary(ctx) {
+		progress.after = saveTemporaryAfter
+	}
 	n, err := m.cfg.Store.Append(ctx, id, offset, r, progress.stored)
 	progress.end()
 	if local, _ := m.cfg.Store.Get(id); n == 0 || err == nil && local.Complete() {
