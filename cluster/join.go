@@ -203,6 +203,9 @@ func (e *joiner) createMesh() error {
 	if err := e.raft.bootstrap(e.ctx); err != nil {
 		return fmt.Errorf("create a mesh: %w", err)
 	}
+	if e.cfg.Timing.Network == Local { // a command may be waiting for its temporary node
+		e.raft.electNow()
+	}
 	e.log.Info("made a new mesh", "mesh", e.cfg.Secrets.MeshID())
 	return nil
 }

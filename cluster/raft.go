@@ -205,6 +205,16 @@ func (a *raftNode) bootstrap(ctx context.Context) error {
 	return await(ctx, func() raft.Future { return a.raft().BootstrapCluster(a.singleNodeConfig()) })
 }
 
+// electNow makes a node that has just created its cluster skip the wait for another leader. Raft checks for one
+// whenever its timeout gets shorter.
+func (a *raftNode) electNow() {
+	for _, by := range []time.Duration{1, -1} {
+		_ = a.reload(func(c *raft.ReloadableConfig) {
+			c.HeartbeatTimeout, c.ElectionTimeout = c.HeartbeatTimeout+by, c.ElectionTimeout+by
+		}) // otherwise it waits
+	}
+}
+
 // roles maps each node in the Raft configuration to Voter or Nonvoter.
 func (a *raftNode) roles() map[state.NodeID]Role {
 	all := map[state.NodeID]Role{}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"malla/httpapi/api"
@@ -142,5 +143,5 @@ func (s *state) taskName(task api.Task) string {
 	case "convert":
 		return "the film"
 	}
-	return "the " + task.Kind
+	return "the " + strings.ReplaceAll(task.Kind, "_", " ")
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"malla/blobs/retry"
@@ -61,8 +62,15 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if t.FFprobe, err = absolute("ffprobe", ffprobe); err != nil {
 		return Tools{}, err
 	}
-	out, err := query(ctx, t.FFmpeg, "-version")
-	if err != nil {
+	var out, encoders string
+	var noEncoders, noDialect error
+	var asking sync.WaitGroup // each answer takes as long as loading all of FFmpeg's libraries
+	paths := t
+	asking.Go(func() { out, err = query(ctx, paths.FFmpeg, "-version") })
+	asking.Go(func() { encoders, noEncoders = query(ctx, paths.FFmpeg, "-encoders") })
+	asking.Go(func() { t.Free = checkSandbox(ctx, paths) })
+	asking.Go(func() { t.dialect, noDialect = dialectOf(ctx, paths) })
+	if asking.Wait(); err != nil {
 		return Tools{}, err
 	}
 	t.Version = parseVersion(out)
@@ -70,19 +78,17 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 		return Tools{}, fmt.Errorf("%w: version %s is too old, install %d.%d or newer", ErrMissing, t.Version, oldestMajor, oldestMinor)
 	}
 	libraries := slices.DeleteFunc([]string{Chromaprint, Libass}, func(name string) bool { return !slices.Contains(strings.Fields(out), "--enable-"+name) })
-	if out, err = query(ctx, t.FFmpeg, "-encoders"); err != nil {
-		return Tools{}, err
+	if noEncoders != nil {
+		return Tools{}, noEncoders
 	}
-	t.Encoders = slices.Sorted(slices.Values(append(parseEncoders(out), libraries...)))
+	t.Encoders = slices.Sorted(slices.Values(append(parseEncoders(encoders), libraries...)))
 	if t.usesOpenH264() && !openH264Works(ctx, t) {
 		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == OpenH264 })
 	}
-	t.Free = checkSandbox(ctx, t)
-	t.dialect, err = dialectOf(ctx, t)
 	if t.dialect.useVsync { // before 5.1, FFmpeg can set neither its quality nor its threads
 		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == libSVTAV1 })
 	}
-	return t, err
+	return t, noDialect
 }
 
 // absolute resolves once where a program is, so that a later change of PATH or

@@ -25,7 +25,7 @@ func outputArgs(a attempt) []string {
 		to = nonVideoTarget(a)
 	}
 	args = append(args, a.videoHeaderArgs()...)
-	args = append(args, muxArgs(to.args, to.container, a)...)
+	args = append(args, a.withIndexRoom(muxArgs(to.args, to.container, a))...)
 	return append(args, "-f", to.muxer, "file:"+a.Output)
 }
 

@@ -38,6 +38,7 @@ type attempt struct {
 	measured map[int]loudness // by stream index; silent streams are absent
 	excess   map[int]float64  // decibels by which streams above full scale are lowered, by stream index
 
+	room       int64 // see [attempt.indexRoom]
 	part       plan.Part
 	roughStart float64 // seconds of an MPEG stream that are skipped by seeking; the plan's From counts after them
 }

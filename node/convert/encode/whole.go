@@ -83,8 +83,10 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 	if uneven := e.tracksToMend(ctx, a.planned(), in); len(uneven) > 0 {
 		a.Findings.Mended, retreats = uneven, append(retreats, note.AudioMended.With())
 	}
-	for {
-		a = a.planned()
+	for roomy := true; ; {
+		if a = a.planned(); roomy {
+			a.room = a.indexRoom()
+		}
 		if err := a.validate(); err != nil {
 			return Report{}, err
 		}
@@ -105,6 +107,10 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		}
 		if err == nil {
 			err = e.check(ctx, tried, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in}, &report)
+		}
+		if a.room > 0 && (err != nil || report.Log != "") && ctx.Err() == nil { // FFmpeg may only log that the room was too small
+			a.room, roomy = 0, false
+			continue
 		}
 		if err != nil && ctx.Err() == nil && len(tried.joined) > 0 {
 			e.runner.Logger().InfoContext(ctx, "encoding the audio without its pieces", "err", err)

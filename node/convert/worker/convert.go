@@ -1,8 +1,10 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
+	"runtime"
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
@@ -36,7 +38,11 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	p.Threads = w.threads(t)
 	inside, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (_ encode.Report, err error) {
+		if t.local && t.plan.Tracks.Copied().Film && runtime.GOOS != "windows" { // where an open file cannot be replaced
+			written := writeBehind(ctx, p.Output)
+			defer func() { err = cmp.Or(written(), err) }()
+		}
 		return w.cfg.FFmpeg.Convert(inside, p, func(now ffmpeg.Progress) {
 			progress(now)
 			if full := w.cfg.State.View().CheckOutputQuota(t.job.Owner, now.Bytes); full != nil {
