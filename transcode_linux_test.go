@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -77,7 +78,7 @@ func (r *aloneRig) wantOnly(results ...string) {
 		r.t.Errorf("left in the cache: %v, want nothing", left)
 	}
 	for _, name := range results {
-		if facts, err := testmedia.Probe(r.t.Context(), filepath.Join(r.into, name)); err != nil || facts.Check(filepath.Ext(name)[1:], 48) != nil {
+		if facts, err := testmedia.Probe(r.t.Context(), filepath.Join(r.into, name)); err != nil || facts.Video != "h264" || math.Abs(facts.Seconds-48) > 0.1 {
 			r.t.Errorf("%s: got %+v, %v, want the whole film", name, facts, err)
 		}
 	}
@@ -128,6 +129,7 @@ func (r *aloneRig) startUntilHeldUp() (*exec.Cmd, *bytes.Buffer) {
 }
 
 func TestTranscodeAloneResumesAfterACrash(t *testing.T) {
+	suite.Long(t)
 	r := newAloneRig(t)
 	cmd, _ := r.startUntilHeldUp()
 	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL); err != nil || cmd.Wait() == nil {
@@ -141,6 +143,7 @@ func TestTranscodeAloneResumesAfterACrash(t *testing.T) {
 }
 
 func TestTranscodeAloneFailsIfTheSourceChanges(t *testing.T) {
+	suite.Long(t)
 	r := newAloneRig(t)
 	cmd, said := r.startUntilHeldUp()
 	f, err := os.OpenFile(r.film, os.O_WRONLY, 0)
@@ -157,6 +160,7 @@ func TestTranscodeAloneFailsIfTheSourceChanges(t *testing.T) {
 }
 
 func TestTranscodeAloneNeedsLittleSpace(t *testing.T) {
+	suite.Long(t)
 	r := newAloneRig(t)
 	r.cache, r.into = mount.Temp(t, "-t", "tmpfs", "-o", "size=400m", "tmpfs"), mount.Temp(t, "-t", "tmpfs", "-o", "size=100m", "tmpfs")
 	if said, err := r.command("b.mkv", "").CombinedOutput(); err == nil || !bytes.Contains(said, []byte("the result needs at least 1")) {
