@@ -68,7 +68,7 @@ func (r *Replica) openLocal(ctx context.Context, ref blobs.Ref) (blobs.Chunk, er
 
 func (r *Replica) noteDamage(ref blobs.Ref, err error) {
 	if errors.Is(err, blobs.ErrCorrupt) {
-		r.repair.fetchLater(ref)
+		r.repair.fetchLater(ref, false)
 	}
 }
 

@@ -46,3 +46,21 @@ func (p *repair) collectTemporary(ctx context.Context, m members, newest bool) {
 		p.temporary.unwanted[u.ref] = true
 	}
 }
+
+// byUpload groups chunks by the upload name under which to ask about them. An offer says which are temporary,
+// because the other node may fetch them before its next round finds that out.
+func (p *repair) byUpload(q query, refs []blobs.Ref) map[string][]blobs.Ref {
+	overrides := p.r.overrides.all()
+	if q != queryOffer || len(overrides) == 0 {
+		return map[string][]blobs.Ref{"": refs}
+	}
+	all := map[string][]blobs.Ref{}
+	for _, ref := range refs {
+		upload := ""
+		if overrides[ref].Temporary {
+			upload = blobs.TempUpload
+		}
+		all[upload] = append(all[upload], ref)
+	}
+	return all
+}

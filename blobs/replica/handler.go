@@ -207,7 +207,7 @@ func (r *Replica) answer(ctx context.Context, q query, upload string, ref blobs.
 	default: // offer
 		_, err := r.cfg.Local.Stat(ctx, ref)
 		if err != nil {
-			r.repair.fetchLater(ref)
+			r.repair.fetchLater(ref, upload == blobs.TempUpload)
 		}
 		return err == nil
 	}

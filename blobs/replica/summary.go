@@ -310,11 +310,16 @@ func (p *repair) ask(ctx context.Context, q query, asks map[string][]blobs.Ref, 
 	all := true
 	var mu sync.Mutex // guards all, and each
 	forEachNode(nodes, func(node string) {
-		err := p.r.peers.ask(ctx, node, q, "", asks[node], func(ref blobs.Ref, yes bool) {
-			mu.Lock()
-			defer mu.Unlock()
-			each(ref, yes)
-		})
+		var err error
+		for upload, refs := range p.byUpload(q, asks[node]) {
+			if err == nil {
+				err = p.r.peers.ask(ctx, node, q, upload, refs, func(ref blobs.Ref, yes bool) {
+					mu.Lock()
+					defer mu.Unlock()
+					each(ref, yes)
+				})
+			}
+		}
 		if err == nil {
 			return
 		}

@@ -65,7 +65,10 @@ func (v *View) tempBlobs(yield func(blobs.Blob, blobs.Copies) bool) bool {
 		}
 	}
 	for u := range v.Uploads() {
-		if copies := (blobs.Copies{Temporary: true}); u.Early != nil && !(yield(u.Early.Tail, copies) && u.Early.Content.yieldBlobs(copies, yield)) {
+		if u.Early == nil {
+			continue
+		}
+		if copies := tempCopies(u.Resumable.Node, ""); !yield(u.Early.Tail, copies) || !u.Early.Content.yieldBlobs(copies, yield) {
 			return false
 		}
 	}

@@ -281,8 +281,9 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 				job := f.transcodeJob("a.mkv", "b.mp4", splitFilm...)
 				f.wantEarlyStart(job)
 				time.Sleep(20 * time.Second) // simulated; repair must not move anything either
-				if sent := float64(f.sent[0].Load()) / float64(f.size); sent > 1.3 || f.gone.Load() != f.size {
-					t.Errorf("the first node sent %.2f times the film, and the command %d bytes, want at most 1.3, and %d", sent, f.gone.Load(), f.size)
+				// Besides the film, it sends the extract, which in such a short film is mostly the probed start.
+				if sent := float64(f.sent[0].Load()) / float64(f.size); sent > 1.5 || f.gone.Load() != f.size {
+					t.Errorf("the first node sent %.2f times the film, and the command %d bytes, want at most 1.5, and %d", sent, f.gone.Load(), f.size)
 				}
 				if len(tasksOf(job, "audio_piece")) < 2 {
 					t.Errorf("got the tasks %+v, want one for each audio track", job.Tasks)

@@ -64,7 +64,7 @@ type SoundPiece struct {
 
 // Sizing of sound pieces.
 const (
-	minSoundsCost    = 4.0 // CPU seconds of all tracks below which one task encodes them
+	minSoundsCost    = 2.0 // CPU seconds of all tracks below which one task encodes them
 	minSoundCost     = 0.7 // CPU seconds below which a track is not split further
 	soundShare       = 8   // a piece should take at most 1/soundShare of the mesh's time
 	maxTrackPieces   = 8
