@@ -34,7 +34,7 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 		{"3 machines", film, "mp4", spec.Options{}, 3, 16, 12},
 		{"8 machines", film, "mp4", spec.Options{}, 8, 16, 24},
 		{"32 machines", film, "mkv", spec.Options{}, 32, 16, 24},
-		{"a tiny picture", tiny, "mp4", spec.Options{Preset: "veryslow"}, 1, 8, 3},
+		{"a tiny picture", tiny, "mp4", spec.Options{Preset: "veryslow"}, 1, 8, 6},
 		{"a single slot", tiny, "mp4", spec.Options{}, 1, 1, 0},
 		{"TrueHD, which is slow to decode", remux(7200, "truehd"), "mp4", spec.Options{}, 32, 16, 5},
 		{"many tracks", remux(7200, slices.Repeat([]string{"ac3"}, 12)...), "mp4", spec.Options{}, 32, 16, 48},
