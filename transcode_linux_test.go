@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"math"
 	"os"
 	"os/exec"
@@ -170,4 +171,46 @@ func TestTranscodeAloneNeedsLittleSpace(t *testing.T) {
 		t.Errorf("got %v: %s, want it to work without space for the source", err, said)
 	}
 	r.wantOnly("b.mkv")
+}
+
+// runAlone runs malla transcode without a mesh in a folder, by way of a shell that has entered it.
+func runAlone(t *testing.T, home, dir string, args ...string) (string, error) {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"transcode"}, args...)...)
+	cmd.Dir, cmd.Env = dir, []string{"MALLA_TEST_MAIN=1", "HOME=" + home, "PWD=" + dir, "PATH=" + os.Getenv("PATH")}
+	said, err := cmd.CombinedOutput()
+	return string(said), err
+}
+
+func TestTranscodeAloneWritesIntoAnyFolder(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	home, link := t.TempDir(), filepath.Join(t.TempDir(), "link")
+	if err := errors.Join(os.Mkdir(home+"/below", 0o700), os.Symlink(home+"/below", link), nodetest.Song(t.Context(), home+"/a.wav", 1)); err != nil {
+		t.Fatal(err)
+	}
+	said, err := runAlone(t, home, link, "../a.wav", "../100% Hits/a.flac")
+	made, _ := os.ReadDir(home + "/100% Hits")
+	if stray, _ := os.ReadDir(filepath.Dir(link)); err != nil || len(made) != 1 || len(stray) != 1 {
+		t.Errorf("got %v, %v and %v: %s, want only the result", err, made, stray, said)
+	}
+}
+
+func TestTranscodeAloneStopsIfTheEndOfAResultDoesNotFit(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	home, disk := t.TempDir(), mount.Temp(t, "-t", "tmpfs", "-o", "size=200k", "tmpfs")
+	song := ffmpegtest.Make(t, "noise.wav", "-f", "lavfi", "-i", "anoisesrc=d=1")
+	if err := os.WriteFile(disk+"/filler", make([]byte, 150<<10), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	said, err := runAlone(t, home, disk, song, "a.flac")
+	if left, _ := os.ReadDir(disk); err == nil || !strings.Contains(said, "no free space left at the destination") || len(left) != 1 {
+		t.Errorf("got %v and %v: %s, want the full disk named, and no result", err, left, said)
+	}
+	if said, err = runAlone(t, home, disk, song, "a.flac"); os.Remove(disk+"/filler") != nil || err == nil {
+		t.Errorf("got %s, want the same failure", said)
+	}
+	if said, err = runAlone(t, home, disk, song, "a.flac"); err != nil || !strings.Contains(said, "Converted 1") {
+		t.Errorf("with space: got %v: %s, want it converted", err, said)
+	}
 }

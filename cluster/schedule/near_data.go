@@ -31,3 +31,13 @@ func (p *planner) preferData(k *state.Task, shares []Share, r rule, n need) []Sh
 
 // smallInput is the size in bytes up to which an input is quickly moved.
 const smallInput = 32 << 20
+
+// followsUpload reports whether a task mostly waits for an upload. That may take hours, so it takes no slot.
+func followsUpload(v *state.View, k *state.Task) bool {
+	if k.Kind != state.Extract {
+		return false
+	}
+	job, _ := v.Job(k.Job)
+	_, arriving := v.UploadOf(&job)
+	return arriving
+}

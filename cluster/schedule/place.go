@@ -75,7 +75,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 		p.busy[lane] = map[state.UserID]float64{}
 	}
 	for k := range v.TasksAssigned() {
-		if k.Priority < lowest {
+		if k.Priority < lowest || followsUpload(v, k) {
 			continue
 		}
 		p.busy[k.Queue()][k.Owner] += weight(k)

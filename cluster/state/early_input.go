@@ -95,6 +95,38 @@ func (t *tx) completeEarlyJobs(u *Upload, id MediaID, content Content) {
 	}
 }
 
+// earlyJobsOf returns the owner's jobs that wait for an upload.
+func (t *tx) earlyJobsOf(owner UserID) (all []*Job) {
+	for u := range t.view().Uploads() {
+		if u.Owner == owner {
+			all = append(all, t.view().EarlyJobs(u)...)
+		}
+	}
+	return all
+}
+
+// Stopped reports whether a resumable upload has stored nothing for minutes.
+func (u *Upload) Stopped(now time.Time) bool { return now.Sub(u.Resumable.Updated) > 2*time.Minute }
+
+// countStopped counts the owner's jobs whose upload has stopped. They cannot finish, so they must not keep others out.
+func (t *tx) countStopped(owner UserID, now time.Time) (n int64) {
+	for _, j := range t.earlyJobsOf(owner) {
+		if u, _ := t.view().UploadOf(j); u.Stopped(now) {
+			n++
+		}
+	}
+	return n
+}
+
+// cancelAbandonedJobs cancels the jobs with the key of c that wait for the upload of another input.
+func (t *tx) cancelAbandonedJobs(c AddJob) {
+	for _, j := range t.earlyJobsOf(c.Owner) {
+		if c.Key != "" && j.Key == c.Key && j.Input.Media != c.Media && c.Tasks[len(c.Tasks)-1].Kind != Estimate {
+			t.endJob(j, Canceled, "replaced by a request with another input", c.At)
+		}
+	}
+}
+
 // Why jobs that began early are canceled.
 const (
 	uploadEnded   = "the upload of its input was not completed"

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/blobs"
 )
@@ -13,7 +14,7 @@ var earlyBlob = blobs.Provisional([]byte("up"), 10*blobs.ChunkSize)
 // storedUpTo records that the upload has n chunks, of which keep were recorded before.
 func storedUpTo(keep, n int) SaveUpload {
 	return SaveUpload{ID: "up", Owner: "u1", Begun: now, Keep: keep, Resumable: Resumable{
-		Node: "n1", Generation: 1, Length: earlyBlob.Size, Chunks: make([]blobs.Ref, n-keep), Stored: int64(n) * blobs.ChunkSize,
+		Node: "n1", Generation: 1, Updated: now, Length: earlyBlob.Size, Chunks: make([]blobs.Ref, n-keep), Stored: int64(n) * blobs.ChunkSize,
 	}}
 }
 
@@ -23,7 +24,7 @@ func withEarlyJob(t *testing.T) *story {
 	st.ok(storedUpTo(0, 2))
 	st.ok(SetEarlyInput{Upload: "up", Owner: "u1", EarlyInput: EarlyInput{Name: "a.mkv", Content: Content{Blob: earlyBlob}, Tail: content("tail").Blob}})
 	job := tempJob("j")
-	job.Media, job.Home, job.KeepsParts = "up", "n1", true
+	job.Media, job.Home, job.KeepsParts, job.Key = "up", "n1", true, "destination"
 	job.Tasks = []NewTask{
 		{ID: "extract", Kind: Extract}, {ID: "piece", Kind: AudioPiece, Awaits: WholeInput}, {ID: "audio", Kind: Audio, Awaits: WholeInput},
 		{ID: "first", Kind: Segment, Awaits: 2 * blobs.ChunkSize}, {ID: "last", Kind: Segment, Awaits: 5 * blobs.ChunkSize}, {ID: "join", Kind: Assembly},
@@ -62,7 +63,9 @@ func TestEarlyTasksWaitForTheirBytesAndGetOneAttempt(t *testing.T) {
 	st.wantDue("first last piece")
 	st.finishTask("piece", "encoded", now)
 	st.wantDue("audio first last")
-	if got := st.ok(tempJob("again")); got != "j" || named(st.s.View(), content("tail").Blob.Ref) {
+	again := tempJob("again")
+	again.Key = "destination"
+	if got := st.ok(again); got != "j" || named(st.s.View(), content("tail").Blob.Ref) {
 		t.Errorf("got the job %s, want the early one, without its tail", got)
 	}
 }
@@ -82,6 +85,21 @@ func TestEarlyJobEndsWithItsUpload(t *testing.T) {
 	}
 }
 
+func TestEarlyJobWithoutItsClientKeepsNoOtherOut(t *testing.T) {
+	st := withEarlyJob(t)
+	at := &tx{records: st.s.View().records}
+	if soon, late := at.countStopped("u1", now), at.countStopped("u1", now.Add(time.Hour)); soon != 0 || late != 1 {
+		t.Errorf("got %d stopped jobs at once and %d after an hour, want 0 and 1", soon, late)
+	}
+	st.ok(AddTempFile{ID: "in", Owner: "u1", Name: "a.mkv", Content: content("another version"), At: now})
+	again := tempJob("again")
+	again.Key = "destination"
+	st.ok(again)
+	if j, _ := st.s.View().Job("j"); j.State != Canceled {
+		t.Errorf("got a job that is %s, want it canceled by the one with its key", j.State)
+	}
+}
+
 func TestEarlyInputIsOnlyForTemporaryJobsOfItsOwner(t *testing.T) {
 	st := withEarlyJob(t)
 	other, lasting := tempJob("a"), tempJob("b")
@@ -98,8 +116,8 @@ func TestTempResultWithOneCopyKeepsItsParts(t *testing.T) {
 		st.finishTask(id, "of "+string(id), now)
 	}
 	part := content("of last").Blob.Ref
-	if f, _ := st.s.View().TempFile("u1", "of join"); !f.copies().Single || !named(st.s.View(), part) {
-		t.Errorf("got %+v, want one copy, and the parts", f)
+	if f, _ := st.s.View().TempFile("u1", "of join"); !f.copies().Single || !named(st.s.View(), part) || named(st.s.View(), content("of piece").Blob.Ref) {
+		t.Errorf("got %+v, want one copy, and only the parts that are joined", f)
 	}
 	st.ok(RetryJob{ID: "j", Owner: "u1", At: now})
 	st.wantDue("join")

@@ -302,6 +302,7 @@ func (c AddJob) add(t *tx) (string, error) {
 	if c.Temporary {
 		t.renewTempFile(c.Owner, c.Media, c.At)
 		t.cancelReplacedJobs(c, file.Content.Blob)
+		t.cancelAbandonedJobs(c)
 		if id, err := t.resumeJob(c, file.Content.Blob); id != "" || err != nil {
 			return id, err
 		}
@@ -409,6 +410,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	rejoins := old.State == Done
 	if old = t.reopen(old); old.State != Failed && old.State != Canceled {
 		return "", Errorf(Conflict, "only a job that failed or was canceled can be tried again")
 	}
@@ -440,7 +442,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	}
 	jobs.put(t, &j)
 	for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
-		if k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample) || k.State == Dropped {
+		if k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample) || k.State == Dropped || rejoins && k.Kind.PreparesAudio() {
 			continue
 		}
 		tasks.put(t, k.with(func(k *Task) { k.State, k.Node, k.NotBefore, k.Priority = Waiting, "", c.At, j.Priority }))

@@ -39,8 +39,10 @@ func (t *tx) placeResult(j *Job, k *Task, id MediaID) {
 		f.Node, f.Home, f.Single = k.Node, j.Home, j.HasSingleCopy(k)
 		tempFiles.put(t, &f)
 	}
-	if !f.Single {
-		t.dropParts(j.ID)
+	for _, part := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
+		if part.Output != nil && (!f.Single || part.Kind.PreparesAudio()) {
+			tasks.put(t, part.with(func(k *Task) { k.Output = nil }))
+		}
 	}
 }
 

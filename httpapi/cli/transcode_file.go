@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/files"
 	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
@@ -31,6 +32,7 @@ type transcodeFile struct {
 	reused bool // the mesh had the input already
 
 	sourceSum func() (digest, error) // of a source that is read in place
+	localTo   string                 // the destination without links, as the temporary node knows it
 	early     headStart
 	rejoins   int // how often the segments may still be joined again
 
@@ -52,7 +54,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	leave := sync.OnceFunc(func() { f.company.Release(1) })
 	defer leave() // only when its storage is free again
 	job, err := f.attempt(ctx)
-	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
+	failed := func() bool { return job.Status == api.Failed && !job.Canceled && !files.IsDiskFull(err) }
 	switch {
 	case failed() && f.reused && job.SegmentsDone > 0 && !f.input.Served:
 		if f.local == nil && f.restoreInput(ctx) {
@@ -128,7 +130,9 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 		if job, err = f.finish(ctx, queued.JobID); !errors.Is(err, errResultAway) {
 			return job, err
 		}
-		if _, err := persist(ctx, func() (any, error) { return nil, f.session.Retry(ctx, job.ID) }); err != nil {
+		if _, err := persist(ctx, func() (any, error) { return nil, f.session.Retry(ctx, job.ID) }); api.Transient(err) {
+			return job, err
+		} else if err != nil {
 			f.rejoins = 1 // it has not kept its parts, so wait for the result
 		}
 	}
@@ -151,6 +155,8 @@ func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err
 	switch {
 	case err != nil:
 		return job, err
+	case f.local != nil && lacksSpace(job):
+		return job, &saveError{fmt.Errorf("cannot write %s: %w", f.to, diskFullError(job.Error))}
 	case job.Status != api.Completed:
 		return job, jobError(job)
 	case job.Expected != nil:
@@ -187,7 +193,7 @@ func (f *transcodeFile) replaceServed(ctx context.Context) error {
 // with a memory card, is no reason to waste the encode.
 func (f *transcodeFile) checkSource(ctx context.Context) error {
 	now, _ := statFile(f.from)
-	if now == (digest{}) || f.local != nil && now == f.source {
+	if now == (digest{}) || f.local != nil && (now == f.source || f.local.Unchanged(ctx, f.localTo)) {
 		return nil
 	}
 	if !f.source.describes(ctx, f.from) {
@@ -319,7 +325,7 @@ func (f *transcodeFile) release(ctx context.Context, job api.Job) {
 		remove(f.input.ID)
 	}
 	if deleting.Wait(); f.local != nil {
-		f.local.Remove(f.to)
+		f.local.Remove(f.localTo)
 	}
 	f.input, f.reused, f.candidates = api.KnownInput{}, false, nil
 }

@@ -38,7 +38,7 @@ type filmRig struct {
 	sent     [12]atomic.Int64
 
 	mu    sync.Mutex // guards the fields below
-	phase string     // a kind of task, "upload" or "download"
+	phase string     // a kind of task, "upload", "download", or "downloading" after its first bytes
 	act   func(node int)
 	acted chan struct{} // nil until act is called
 }
@@ -176,8 +176,23 @@ func (l slowLine) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	if req.Method == http.MethodGet && strings.HasPrefix(req.URL.Path, "/temp-files/") {
 		l.rig.reached(context.Background(), "download", 0)
+		res, err := l.next.RoundTrip(req)
+		if err == nil {
+			res.Body = downloadBody{res.Body, l.rig}
+		}
+		return res, err
 	}
 	return l.next.RoundTrip(req)
+}
+
+type downloadBody struct {
+	io.ReadCloser
+	rig *filmRig
+}
+
+func (b downloadBody) Read(p []byte) (int, error) {
+	defer b.rig.reached(context.Background(), "downloading", 0)
+	return b.ReadCloser.Read(p)
 }
 
 type slowBody struct {
@@ -351,7 +366,7 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 	for _, phase := range filmPhases {
 		for _, victim := range []string{"receiver", "assembler"} {
 			t.Run(victim+" "+phase, func(t *testing.T) {
-				suite.LongExcept(t, "receiver_download")
+				suite.LongExcept(t, "receiver_upload")
 				killed := slices.Index([]string{"receiver", "assembler"}, victim)
 				withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 					f.writeFilm("a.mkv", filmSeconds)
@@ -376,6 +391,43 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestLargeFilmIsJoinedAgainIfItsNodeDiesInTheMiddleOfTheDownload(t *testing.T) {
+	suite.Slow(t)
+	withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
+		f.writeFilm("a.mkv", filmSeconds)
+		f.during("downloading", func(int) { f.mesh.Node(0).Kill() })
+		job := f.transcodeJob("a.mkv", "b.mkv", append([]string{"--audio-codec", "flac"}, splitFilm...)...)
+		if joined := tasksOf(job, "assembly"); job.OutputSize <= 8<<20 || len(joined) != 1 || joined[0].Attempt != 2 {
+			t.Errorf("got %d bytes from %+v, want several chunks that were joined twice", job.OutputSize, joined)
+		}
+		f.wantRightFilm("a.mkv", "b.mkv")
+	})
+}
+
+func TestLargeFilmHoldsUpNoOtherDuringItsUpload(t *testing.T) {
+	suite.Long(t)
+	withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
+		f.writeFilm("a.mkv", filmSeconds)
+		other := newShell(t)
+		other.env = f.env
+		other.env.HTTP = &http.Client{Transport: f.network.(slowLine).next}
+		done := make(chan int)
+		f.during("extract", func(int) {
+			go func() {
+				_, _, code := other.run("", append([]string{"transcode", f.at("a.mkv"), filepath.Join(t.TempDir(), "c.mkv")}, splitFilm...)...)
+				if f.gone.Load() >= f.size {
+					t.Error("got the other film only after this upload, want it sooner")
+				}
+				done <- code
+			}()
+		})
+		f.transcodeJob("a.mkv", "b.mkv", splitFilm...)
+		if code := <-done; code != 0 {
+			t.Errorf("the other film: got the exit code %d, want 0", code)
+		}
+	}, func(_ int, cfg *node.Config) { cfg.Slots = 1 })
 }
 
 func TestLargeFilmResumesAfterEachPhase(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"sync"
+	"syscall"
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
@@ -15,11 +16,19 @@ import (
 type LocalFiles interface {
 	// Add returns the ID of a temporary file for a source, and whether an earlier command has added it.
 	Add(ctx context.Context, source, destination string) (id string, known bool, err error)
+	// Unchanged reports whether the source for a destination is as it was added, except for its hard links.
+	Unchanged(ctx context.Context, destination string) bool
 	// Path returns where a result is, or "". The caller may move it.
 	Path(result string) string
 	// Remove removes all that was made for a destination.
 	Remove(destination string)
 }
+
+// A diskFullError is the reason of a job that has filled a disk of this machine.
+type diskFullError string
+
+func (e diskFullError) Error() string { return string(e) }
+func (diskFullError) Unwrap() error   { return syscall.ENOSPC }
 
 // provideLocally lets the temporary node read the source.
 func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
@@ -35,7 +44,8 @@ func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
 	was := f.source
 	f.sourceSum = sync.OnceValues(func() (digest, error) { return was.withSum(ctx, f.from) })
 	go f.sourceSum() // while it is converted
-	f.input.ID, f.reused, err = f.local.Add(ctx, f.from, f.to)
+	f.localTo = recordedPath(f.to)
+	f.input.ID, f.reused, err = f.local.Add(ctx, recordedPath(f.from), f.localTo)
 	f.input.Temporary = err == nil
 	if err != nil {
 		return cmp.Or(f.checkSource(ctx), withoutPath(err))

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -12,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-	"time"
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
@@ -55,6 +53,8 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 	return false, fmt.Errorf("%s exists: add --overwrite to replace it", f.to)
 }
 
+var errWrittenMeanwhile = errors.New("another program has written it meanwhile")
+
 // A saveError is a failure to write a result that the mesh still has.
 type saveError struct{ error }
 
@@ -66,6 +66,8 @@ func (f *transcodeFile) save(ctx context.Context, result api.TempFile) error {
 	switch {
 	case err == nil, errors.Is(err, errSourceChanged), errors.Is(err, errResultGone), errors.Is(err, errResultAway), statusOf(err) != 0:
 		return err
+	case errors.Is(err, errWrittenMeanwhile) && f.local != nil: // its work would stay beside that file
+		return fmt.Errorf("cannot write %s: %w", f.to, err)
 	case files.IsDiskFull(err):
 		return &saveError{fmt.Errorf("cannot write %s: %w: free %s there", f.to, withoutPath(err), size(result.Size))}
 	}
@@ -123,12 +125,9 @@ func createPart(destination string) (*os.File, error) {
 func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part *os.File) error {
 	h, at := sha256.New(), int64(0)
 	progress := func(at, size int64) { f.report.transferring(f.transcodePair, "downloading", at, size) }
-	var away time.Time // since when the mesh has answered that it cannot read the result
 	_, err := persist(ctx, func() (_ any, err error) {
-		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress)
-		if status := statusOf(err); status < http.StatusInternalServerError && status != http.StatusGone {
-			away = time.Time{}
-		} else if away = cmp.Or(away, time.Now()); f.rejoins > 0 && (time.Since(away) > resultPatience || !api.Transient(err)) {
+		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress) // it has tried all nodes for a while
+		if status := statusOf(err); f.rejoins > 0 && f.local == nil && (api.Transient(err) || status >= http.StatusInternalServerError || status == http.StatusGone) {
 			err = errResultAway
 		}
 		return nil, err
@@ -148,8 +147,6 @@ func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part 
 // errResultAway means that the only copy of a result is gone with its node. Its segments can be joined again.
 var errResultAway = errors.New("the node with the result is offline")
 
-const resultPatience = 5 * time.Second
-
 // commit gives a complete download its name, unless the source or the destination has changed.
 func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *os.File) error {
 	if err := f.checkSource(ctx); err != nil {
@@ -163,7 +160,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		return errors.New("another program has removed its temporary file")
 	}
 	if now, err := os.Lstat(f.to); err == nil && (f.replaces == nil || now.Size() != f.replaces.Size() || !now.ModTime().Equal(f.replaces.ModTime())) {
-		return errors.New("another program has written it meanwhile")
+		return errWrittenMeanwhile
 	}
 	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
 	if f.local != nil {

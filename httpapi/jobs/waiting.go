@@ -1,10 +1,6 @@
 package jobs
 
-import (
-	"time"
-
-	"malla/cluster/state"
-)
+import "malla/cluster/state"
 
 // WaitingReasons returns a function that says why no node can run a job, or "". It remembers the
 // nodes' encoders, so use it for one answer only.
@@ -23,8 +19,8 @@ func (s *Server) WaitingReasons(view *state.View) func(*state.Job) string {
 			}
 			return known[k.Needs] // all tasks of a job need the same
 		}
-		if u, arriving := view.UploadOf(j); arriving && s.Env.Now().Sub(u.Resumable.Updated) > 2*time.Minute {
-			return "The upload of the file has stopped. Run the same command again to continue it."
+		if u, arriving := view.UploadOf(j); arriving && u.Stopped(s.Env.Now()) {
+			return "The upload of the file has stopped. Run the same command again to continue it, or cancel this conversion."
 		}
 		return ""
 	}

@@ -149,8 +149,25 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		err = ErrFormatChanged
 	case !res.ok:
 		err = failure(said, report.Log, reader.last, limits.CPU)
+	default:
+		err = unwritten(said.stderr, report.Log)
 	}
 	return report, res.stderr, err
+}
+
+var lastWriteFailed = regexp.MustCompile(`(?m)(Error writing trailer|Error closing file|av_interleaved_write_frame|Error muxing a packet).*: ` +
+	`(No space left on device|Dis[ck] quota exceeded|File too large|Input/output error|Read-only file system|Stale file handle|Host is down|No such device)`)
+
+// unwritten returns an error if a disk has refused the end of the output. FFmpeg may exit with 0 all the same.
+func unwritten(stderr, log string) error {
+	switch found := lastWriteFailed.FindStringSubmatch(stderr); {
+	case found == nil:
+		return nil
+	case strings.Contains(found[2], "space"), strings.Contains(found[2], "quota"):
+		return &Error{Kind: DiskFull, Msg: msgDiskFull, Log: log}
+	default:
+		return &Error{Kind: Busy, Msg: "The output could not be written: " + found[2] + ".", Log: log}
+	}
 }
 
 // Discard removes the output of a failed ffmpeg.
@@ -197,6 +214,8 @@ func stopped(ctx context.Context, err error, log string) error {
 	return err
 }
 
+const msgDiskFull = "This node does not have enough free space for the output."
+
 const msgHindered = "The operating system of this node prevents FFmpeg from running at the moment."
 
 // symptoms maps messages on FFmpeg's stderr to errors. The first match wins.
@@ -205,7 +224,8 @@ var symptoms = []struct {
 	kind  Kind
 	msg   string
 }{
-	{"No space left on device", DiskFull, "This node does not have enough free space for the output."},
+	{"No space left on device", DiskFull, msgDiskFull},
+	{"Disk quota exceeded", DiskFull, msgDiskFull},
 	{"Cannot allocate memory", Memory, "The conversion needs more memory than allowed."},
 	{"failed to map segment", Memory, "The conversion needs more memory than allowed."}, // from the dynamic linker
 	{"malloc", Memory, "The conversion needs more memory than allowed."},

@@ -6,7 +6,6 @@
 package localfiles
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -48,16 +47,6 @@ type record struct {
 }
 
 const recordName = "source.json"
-
-func newRecord(source, destination string) (record, error) {
-	from, badSource := filepath.Abs(source)
-	to, badDestination := filepath.Abs(destination)
-	info, err := os.Stat(source)
-	if err = cmp.Or(err, badSource, badDestination); err != nil {
-		return record{}, err
-	}
-	return record{[]byte(from), []byte(to), inplace.StampOf(info)}, nil
-}
 
 func (r record) blob() blobs.Blob {
 	identity := fmt.Appendf(nil, "%q %q %d %d %d", r.Source, r.Destination, r.Stamp.Size, r.Stamp.Written.UnixNano(), r.Stamp.Changed.UnixNano())
@@ -148,14 +137,19 @@ func (f *Files) record(source blobs.Ref) (record, bool) {
 }
 
 // Add makes a file a temporary file, unless it is known, and returns its ID. The result will be
-// made on the disk of destination.
+// made on the disk of destination. Both paths must be absolute.
 func (f *Files) Add(ctx context.Context, source, destination string) (id state.MediaID, known bool, err error) {
-	r, err := newRecord(source, destination)
+	info, err := os.Stat(source)
 	if err != nil {
 		return "", false, err
 	}
+	r := record{[]byte(source), []byte(destination), inplace.StampOf(info)}
 	blob, owner := r.blob(), f.owner()
-	f.removeEarlier(r)
+	for _, ref := range f.sourcesFor(destination) {
+		if ref != blob.Ref { // another source, or another version of it
+			f.remove(ref)
+		}
+	}
 	if !f.Has(blob.Ref) {
 		data, err := json.Marshal(r)
 		if err = errors.Join(err, os.MkdirAll(f.folderOf(blob.Ref), 0o700)); err == nil {
@@ -179,25 +173,31 @@ func (f *Files) Add(ctx context.Context, source, destination string) (id state.M
 	return m.ID, false, err
 }
 
-// removeEarlier removes what was made for the same destination from another source, or another version of it.
-func (f *Files) removeEarlier(r record) {
-	var earlier []blobs.Ref
+func (f *Files) sourcesFor(destination string) (all []blobs.Ref) {
 	f.mu.Lock()
-	for ref, other := range f.sources {
-		if string(other.Destination) == string(r.Destination) && ref != r.blob().Ref {
-			earlier = append(earlier, ref)
+	defer f.mu.Unlock()
+	for ref, r := range f.sources {
+		if string(r.Destination) == destination {
+			all = append(all, ref)
 		}
 	}
-	f.mu.Unlock()
-	for _, ref := range earlier {
-		f.remove(ref)
+	return all
+}
+
+// Unchanged reports whether the source for a destination is as it was added, except for its hard links.
+func (f *Files) Unchanged(ctx context.Context, destination string) bool {
+	for _, ref := range f.sourcesFor(destination) {
+		if c, err := f.cfg.Store.Open(ctx, ref); err == nil {
+			return c.Close() == nil
+		}
 	}
+	return false
 }
 
 // Remove removes all that was made for a destination. The source is not touched.
 func (f *Files) Remove(destination string) {
-	if destination, err := filepath.Abs(destination); err == nil {
-		f.removeEarlier(record{Destination: []byte(destination)})
+	for _, ref := range f.sourcesFor(destination) {
+		f.remove(ref)
 	}
 }
 

@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -30,7 +29,7 @@ type taskRun struct {
 	plan   plan.Plan  // with what earlier stages have found
 	info   media.Info // of the job's input
 	dir    string     // private scratch folder
-	outDir string     // for the output; usually dir
+	outDir string     // for the output; "" if that is dir
 	output string     // upload id of the output
 	began  time.Time  // when the converter was last started
 	room   int64      // bytes that the owner had left at the start
@@ -164,11 +163,12 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	if t.local && !w.link(t) {
 		return taskOutput{}, errInputChanged
 	}
-	t.outDir = t.dir
 	if t.local && t.task.Kind.Completes() && !t.job.Estimate {
 		dir, remove := w.cfg.Local.ResultFolder(t.job.Input.Content.Blob.Ref)
 		defer remove()
-		t.outDir = cmp.Or(dir, t.dir)
+		if ffmpeg.CheckPath(dir) == nil { // otherwise the result is copied there
+			t.outDir = dir
+		}
 	}
 	w.updateStatus(t.attempt, func(r *running) { r.dir, r.outDir = t.dir, t.outDir })
 	make, known := runners[t.task.Kind]

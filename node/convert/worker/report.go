@@ -118,6 +118,11 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 	var refusal *state.Error
 	err = blobs.DiskError(err)
 	switch {
+	case t.local && (errors.Is(err, blobs.ErrFull) || errors.As(err, &told) && told.Kind == ffmpeg.DiskFull): // there is no other node to try
+		c.Reason, c.Final = "there is no free space left in your cache directory: free some, or set XDG_CACHE_HOME", true
+		if t.outDir != "" {
+			c.Reason = "there is no free space left at the destination: free some"
+		}
 	case errors.As(err, &told):
 		own := w.evidence(t).mayBeNode
 		c.Reason, c.Log, c.Final = told.Error(), told.Log, told.Permanent() && (told.Kind != ffmpeg.Damaged || !own)

@@ -15,7 +15,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -132,7 +131,7 @@ type running struct {
 	fetching int  // number of reads that wait for unreachable nodes
 	progress ffmpeg.Progress
 	dir      string       // scratch folder; "" until it is created
-	outDir   string       // of its output; usually dir
+	outDir   string       // of its output; "" if that is dir
 	shared   string       // folder of its [wholeInput], if it uses one
 	moved    atomic.Int64 // bytes read, written and stored so far
 	size     int64        // of the files in its folders
@@ -256,7 +255,7 @@ func (w *Worker) Progress() map[state.TaskID]Progress {
 	defer w.mu.Unlock()
 	all := make(map[state.TaskID]Progress, len(w.running))
 	for a, r := range w.running {
-		size, written := filesIn(slices.Compact([]string{r.dir, r.outDir, r.shared})...)
+		size, written := filesIn(r.dir, r.outDir, r.shared)
 		if !written.Equal(r.written) && size == r.size { // holes were filled, or bytes moved within a file
 			r.moved.Add(1)
 		}
