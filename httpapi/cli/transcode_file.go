@@ -15,7 +15,6 @@ import (
 	"sync"
 	"time"
 
-	"malla/blobs/files"
 	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
@@ -54,7 +53,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	leave := sync.OnceFunc(func() { f.company.Release(1) })
 	defer leave() // only when its storage is free again
 	job, err := f.attempt(ctx)
-	failed := func() bool { return job.Status == api.Failed && !job.Canceled && !files.IsDiskFull(err) }
+	failed := func() bool { return job.Status == api.Failed && !job.Canceled && (f.local == nil || !lacksSpace(job)) }
 	switch {
 	case failed() && f.reused && job.SegmentsDone > 0 && !f.input.Served:
 		if f.local == nil && f.restoreInput(ctx) {

@@ -396,9 +396,9 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 func TestLargeFilmIsJoinedAgainIfItsNodeDiesInTheMiddleOfTheDownload(t *testing.T) {
 	suite.Slow(t)
 	withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
-		f.writeFilm("a.mkv", filmSeconds)
+		f.writeFilm("a.mkv", filmSeconds, "-map", "0:a:0", "-strict", "-2") // TrueHD makes the result large
 		f.during("downloading", func(int) { f.mesh.Node(0).Kill() })
-		job := f.transcodeJob("a.mkv", "b.mkv", append([]string{"--audio-codec", "flac"}, splitFilm...)...)
+		job := f.transcodeJob("a.mkv", "b.mkv", splitFilm...)
 		if joined := tasksOf(job, "assembly"); job.OutputSize <= 8<<20 || len(joined) != 1 || joined[0].Attempt != 2 {
 			t.Errorf("got %d bytes from %+v, want several chunks that were joined twice", job.OutputSize, joined)
 		}
