@@ -128,7 +128,8 @@ func (f *filmRig) wantRightFilm(source, result string) {
 
 // frameTimes returns when the frames of a film are shown, in seconds.
 func (f *filmRig) frameTimes(file string) (times []float64) {
-	out, err := exec.Command("ffprobe", "-v", "error", "-select_streams", "v", "-show_entries", "packet=pts_time", "-of", "default=nw=1:nk=1", f.at(file)).Output()
+	args := strings.Fields("-v error -select_streams v -show_entries packet=pts_time -of default=nw=1:nk=1")
+	out, err := exec.CommandContext(f.t.Context(), "ffprobe", append(args, f.at(file))...).Output()
 	for _, text := range strings.Fields(string(out)) {
 		at, _ := strconv.ParseFloat(text, 64)
 		times = append(times, at)

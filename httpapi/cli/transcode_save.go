@@ -127,7 +127,8 @@ func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part 
 	progress := func(at, size int64) { f.report.transferring(f.transcodePair, "downloading", at, size) }
 	_, err := persist(ctx, func() (_ any, err error) {
 		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress) // it has tried all nodes for a while
-		if status := statusOf(err); f.rejoins > 0 && f.local == nil && (api.Transient(err) || status >= http.StatusInternalServerError || status == http.StatusGone) {
+		unread := api.Transient(err) || statusOf(err) >= http.StatusInternalServerError || statusOf(err) == http.StatusGone
+		if unread && f.rejoins > 0 && f.local == nil {
 			err = errResultAway
 		}
 		return nil, err

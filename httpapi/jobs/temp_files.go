@@ -109,7 +109,8 @@ func (c call) findInputs() error {
 	}
 	add := func(m *state.Media, temporary bool) {
 		if b := m.Content.Blob; sizes[b.Size] && m.Within == nil && !m.Unhashed() && readable(m) && view.CheckIntact(m) == nil {
-			found.Files = append(found.Files, api.KnownInput{ID: string(m.ID), Size: b.Size, SHA256: b.SHA256.String(), Temporary: temporary, Served: m.External()})
+			found.Files = append(found.Files,
+				api.KnownInput{ID: string(m.ID), Size: b.Size, SHA256: b.SHA256.String(), Temporary: temporary, Served: m.External()})
 		}
 	}
 	for f := range view.TempFilesOf(c.UserID()) {

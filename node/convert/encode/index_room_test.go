@@ -29,7 +29,8 @@ func TestIndexRoomIsUsedIfItIsLargeEnough(t *testing.T) {
 		info := ffmpegtest.Probe(t, r, film)
 		info.Size, info.Streams[0].FPS = 1<<30, fps
 		out := filepath.Join(t.TempDir(), "out")
-		report, err := New(r).Convert(t.Context(), Task{Params: ffmpeg.Params{Input: film, Output: out, Info: info}, Request: spectest.To("mp4", spec.Options{})}, nil)
+		task := Task{Params: ffmpeg.Params{Input: film, Output: out, Info: info}, Request: spectest.To("mp4", spec.Options{})}
+		report, err := New(r).Convert(t.Context(), task, nil)
 		if err != nil || !report.Copied.Film || !bytes.Equal(packets(out), packets(film)) {
 			t.Fatalf("at %v fps: got %+v, %v, want the same packets", fps, report, err)
 		}

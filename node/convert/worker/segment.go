@@ -63,7 +63,8 @@ func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, s
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
 	blob := t.job.Input.Content.Blob
 	needs := t.plan.SegmentSpans(index, seg)
-	if w.link(t) || blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size}) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
+	needsAll := blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size})
+	if needsAll || w.link(t) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
 		return w.fromWhole(ctx, t, index, seg)
 	}
 	in, err := w.fetchSpans(ctx, t, needs)

@@ -10,7 +10,8 @@ import (
 )
 
 func cuedInfo(data []byte) media.Info {
-	return media.Info{Container: media.Matroska, Size: int64(len(data)), Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 16, Height: 16, FPS: 25}}}
+	return media.Info{Container: media.Matroska, Size: int64(len(data)),
+		Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 16, Height: 16, FPS: 25}}}
 }
 
 func TestRefineTakesExactTimesOrGivesUp(t *testing.T) {
@@ -20,7 +21,8 @@ func TestRefineTakesExactTimesOrGivesUp(t *testing.T) {
 	}
 	for at, want := range map[string][]int64{"\x28": {0, 40, 80, 120}, "\x29": {0, 41, 80, 120}, "\x2c": nil, "\x01": nil} {
 		file := bytes.Replace(cuedSample(), []byte("\x81\x00\x28"), []byte("\x81\x00"+at), 1)
-		if x, ok, err := Refine(bytes.NewReader(file), cuedInfo(file), rough, media.Segment{To: 2}); ok != (want != nil) || ok && !slices.Equal(x.Pictures, want) {
+		x, ok, err := Refine(bytes.NewReader(file), cuedInfo(file), rough, media.Segment{To: 2})
+		if ok != (want != nil) || ok && !slices.Equal(x.Pictures, want) {
 			t.Errorf("a frame at %d ms: got %v, %t, %v, want %v", at[0], x.Pictures, ok, err, want)
 		}
 	}
