@@ -214,3 +214,37 @@ func TestTranscodeAloneStopsIfTheEndOfAResultDoesNotFit(t *testing.T) {
 		t.Errorf("with space: got %v: %s, want it converted", err, said)
 	}
 }
+
+func TestTranscodeAloneAllowsANewHardLinkButNoEditBehindIt(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	for edit, fails := range map[string]bool{"": false, "printf X | dd of=a.wav bs=1 seek=1000 conv=notrunc; touch -r times a.wav": true} {
+		home := t.TempDir()
+		if err := nodetest.Song(t.Context(), home+"/a.wav", 1); err != nil {
+			t.Fatal(err)
+		}
+		// FFmpeg may not write there, so it waits until this test has.
+		script := `[[ $* != *"-f flac"* ]] || until [[ $(stat -L -c %h ` + home + `/a.wav) == 2 ]]; do sleep 0.05; done; exec "$real" "$@"`
+		bin := t.TempDir()
+		if err := os.Symlink(ffmpegtest.Scripted(t, script, "").FFmpeg, bin+"/ffmpeg"); err != nil {
+			t.Fatal(err)
+		}
+		cmd, said := exec.CommandContext(t.Context(), os.Args[0], "transcode", "a.wav", "a.flac"), &bytes.Buffer{}
+		cmd.Dir, cmd.Env, cmd.Stderr = home, []string{"MALLA_TEST_MAIN=1", "HOME=" + home, "PATH=" + bin + ":" + os.Getenv("PATH")}, said
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		nodetest.Eventually(t, "the conversion has begun", func() error {
+			if found, _ := filepath.Glob(home + "/.malla-*.work/task-*"); len(found) == 0 {
+				return os.ErrNotExist
+			}
+			return nil
+		})
+		if out, err := exec.Command("sh", "-c", "cd "+home+"; touch -r a.wav times\n"+edit+"\nln a.wav link.wav").CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if err := cmd.Wait(); (err != nil) != fails || fails != strings.Contains(said.String(), "changed during") {
+			t.Errorf("after %q: got %v: %s, want a failure: %t", edit, err, said, fails)
+		}
+	}
+}

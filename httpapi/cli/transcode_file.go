@@ -192,7 +192,7 @@ func (f *transcodeFile) replaceServed(ctx context.Context) error {
 // with a memory card, is no reason to waste the encode.
 func (f *transcodeFile) checkSource(ctx context.Context) error {
 	now, _ := statFile(f.from)
-	if now == (digest{}) || f.local != nil && (now == f.source || f.local.Unchanged(ctx, f.localTo)) {
+	if now == (digest{}) || f.local != nil && (now == f.source || f.hasOnlyNewLinks(ctx, now)) {
 		return nil
 	}
 	if !f.source.describes(ctx, f.from) {

@@ -53,6 +53,16 @@ func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
 	return nil
 }
 
+// hasOnlyNewLinks reports whether hard links explain why the source now has other times, and then accepts these.
+func (f *transcodeFile) hasOnlyNewLinks(ctx context.Context, now digest) bool {
+	summed, err := f.sourceSum()
+	if err != nil || !f.local.Unchanged(ctx, f.localTo) || !summed.describes(ctx, f.from) {
+		return false
+	}
+	f.source.Changed = now.Changed
+	return true
+}
+
 // takeLocalResult puts a result of the temporary node in the place of part, and returns it. It moves the file if it can.
 func (f *transcodeFile) takeLocalResult(ctx context.Context, result api.TempFile, part *os.File) (*os.File, error) {
 	path := f.local.Path(result.ID)
