@@ -363,11 +363,10 @@ func resultOf(phase string) string {
 }
 
 func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, phase := range filmPhases {
 		for _, victim := range []string{"receiver", "assembler"} {
 			t.Run(victim+" "+phase, func(t *testing.T) {
-				suite.LongExcept(t, "receiver_upload")
 				killed := slices.Index([]string{"receiver", "assembler"}, victim)
 				withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 					f.writeFilm("a.mkv", filmSeconds)
@@ -458,10 +457,9 @@ func TestLargeFilmResumesAfterEachPhase(t *testing.T) {
 }
 
 func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for name, share := range map[string]float64{"start": 0.1, "middle": 0.8, "end": 0.99, "shortened": 0} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "end")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", filmSeconds)
 				f.during("upload", func(int) {
@@ -483,10 +481,9 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 }
 
 func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, dies := range []bool{false, true} {
 		t.Run(fmt.Sprint("its node dies: ", dies), func(t *testing.T) {
-			suite.LongExcept(t, "its_node_dies:_true")
 			withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", filmSeconds)
 				served := t.TempDir()
