@@ -51,7 +51,7 @@ func (v *View) EarlyInput(owner UserID, id MediaID) (Media, bool) {
 
 // UploadOf returns the upload that is still bringing the input of a job.
 func (v *View) UploadOf(j *Job) (Upload, bool) {
-	if !j.Temporary || !j.Input.Content.Blob.Ref.IsProvisional() {
+	if j == nil || !j.Temporary || !j.Input.Content.Blob.Ref.IsProvisional() {
 		return Upload{}, false
 	}
 	u, _ := v.Upload(string(j.Input.Media))
@@ -60,7 +60,7 @@ func (v *View) UploadOf(j *Job) (Upload, bool) {
 
 // EarlyJobs returns the unfinished jobs that have begun on an upload.
 func (v *View) EarlyJobs(u *Upload) (all []*Job) {
-	if u.Early == nil {
+	if u == nil || u.Early == nil {
 		return nil
 	}
 	for j := range jobs.Each(v.records, "temporary", tempInputKey(u.Owner, u.Early.Content.Blob)) {

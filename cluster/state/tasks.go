@@ -145,7 +145,9 @@ type NewTask struct {
 
 func (n NewTask) preparesAudio() bool { return n.Kind.PreparesAudio() }
 
-func (n NewTask) needsFilmLevel() bool { return n.Memory != 0 || n.Awaits != 0 || n.preparesAudio() }
+func (n NewTask) needsFilmLevel() bool {
+	return n.Memory != 0 || n.Track != 0 || n.Awaits != 0 || n.preparesAudio()
+}
 
 func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 	k := &Task{
@@ -352,7 +354,7 @@ type ConvertWhole struct {
 }
 
 func (c ConvertWhole) level() int {
-	if c.New.Memory != 0 {
+	if c.New.needsFilmLevel() {
 		return FilmLevel
 	}
 	if c.New.needsStages() {
