@@ -51,7 +51,7 @@ func (v *View) EarlyInput(owner UserID, id MediaID) (Media, bool) {
 
 // UploadOf returns the upload that is still bringing the input of a job.
 func (v *View) UploadOf(j *Job) (Upload, bool) {
-	if j == nil || !j.Temporary || !j.Input.Content.Blob.Ref.IsProvisional() {
+	if j == nil || !j.Temporary {
 		return Upload{}, false
 	}
 	u, _ := v.Upload(string(j.Input.Media))
