@@ -264,7 +264,7 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 		q.Body = api.JobChange{Priority: "low"}
 	case strings.HasPrefix(rt.Path, "/files/"):
 		q.Header = []string{"Tus-Resumable", "1.0.0"}
-		if rt.Path == "/files/:id" {
+		if strings.HasPrefix(rt.Path, "/files/:id") {
 			replace("/files/:id", r.Do(apitest.Request{Method: "POST", Path: "/files/", As: "ana",
 				Header: []string{"Tus-Resumable", "1.0.0", "Upload-Length", "10", "Upload-Metadata", "filename YS5tcDM="}}).Want(201).Header.Get("Location"))
 		}

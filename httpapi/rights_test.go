@@ -81,6 +81,7 @@ func TestRights(t *testing.T) {
 		"GET /trash": users, "DELETE /trash": {signIn, wrong, wrong, wrong}, "DELETE /trash/:id": owned, "POST /trash/:id/restore": owned,
 		"POST /upload": {signIn, 415, 415, 415}, "OPTIONS /files/": all, "POST /files/": {signIn, wrong, wrong, wrong},
 		"HEAD /files/:id": owned, "PATCH /files/:id": {signIn, wrong, none, none}, "DELETE /files/:id": {signIn, 204, none, none},
+		"PUT /files/:id/tail": {signIn, 409, none, none}, // the upload is not temporary
 		// it was not refused
 		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied},
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
@@ -140,7 +141,7 @@ func TestRights(t *testing.T) {
 		"POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
 		"POST /folders/*path", "PATCH /folders/*path", "DELETE /folders/*path", "DELETE /trash", "DELETE /trash/:id", "POST /trash/:id/restore",
 		"PUT /media/:ref/match", "PATCH /series/:id", "POST /pins", "DELETE /pins/:id", "POST /waiting-uploads/:id/retry",
-		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert",
+		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "PUT /files/:id/tail", "POST /convert",
 		"PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path",
 		"PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
