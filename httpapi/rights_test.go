@@ -81,7 +81,7 @@ func TestRights(t *testing.T) {
 		"GET /trash": users, "DELETE /trash": {signIn, wrong, wrong, wrong}, "DELETE /trash/:id": owned, "POST /trash/:id/restore": owned,
 		"POST /upload": {signIn, 415, 415, 415}, "OPTIONS /files/": all, "POST /files/": {signIn, wrong, wrong, wrong},
 		"HEAD /files/:id": owned, "PATCH /files/:id": {signIn, wrong, none, none}, "DELETE /files/:id": {signIn, 204, none, none},
-		"PUT /files/:id/tail": {signIn, 409, none, none}, // the upload is not temporary
+		"PUT /files/:id/tail": {signIn, 409, none, none}, // the upload has no record
 		// it was not refused
 		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied},
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},

@@ -49,7 +49,10 @@ func (c *call) earlyUpload() (state.Upload, error) {
 		stale = c.Refresh()
 		u, _ = c.View().Upload(c.Param("id"))
 	}
+	local, _ := c.Store.Get(c.Param("id"))
 	switch r := u.Resumable; {
+	case r == nil && local.Owner == string(c.UserID()):
+		return u, state.Errorf(state.Conflict, "the mesh has not recorded this upload yet: convert the file when its upload is complete")
 	case r == nil || u.Owner != c.UserID():
 		return u, cmp.Or(stale, upload.ErrNotFound)
 	case c.BeginEarly == nil || c.View().Level() < state.FilmLevel:
