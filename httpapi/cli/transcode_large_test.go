@@ -521,7 +521,7 @@ func TestLargeFilmIsRefusedAtOnceByASmallDisk(t *testing.T) {
 	withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 		lays(t, f.at("a.mkv"), nil)
 		if err := os.Truncate(f.at("a.mkv"), 1e12); err != nil {
-			t.Skip("no sparse files:", err)
+			t.Fatal("the test needs sparse files:", err)
 		}
 		if f.fails(exitFailed, "1.0 TB", "transcode", f.at("a.mkv"), f.at("b.mp4")); f.gone.Load() != 0 {
 			t.Errorf("got %d bytes sent, want none", f.gone.Load())
