@@ -382,7 +382,7 @@ func (n *Node) openWork() error {
 	}
 	n.planner = convert.New(convert.Config{
 		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder, Fits: n.resultFits,
-		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log,
+		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
 	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: lib.Arriving,

@@ -32,9 +32,22 @@ func (p *planner) preferData(k *state.Task, shares []Share, r rule, n need) []Sh
 // smallInput is the size in bytes up to which an input is quickly moved.
 const smallInput = 32 << 20
 
+// receiverOf returns the node that gets the upload that a task follows, if it can run that task. Otherwise it returns nil.
+func (p *planner) receiverOf(k *state.Task, r rule) *candidate {
+	if !followsUpload(p.view, k) {
+		return nil
+	}
+	job, _ := p.view.Job(k.Job)
+	upload, _ := p.view.UploadOf(&job)
+	if c := p.byID[upload.Resumable.Node]; p.willServe(c, r, need{encoders: k.Needs}) {
+		return c
+	}
+	return nil
+}
+
 // followsUpload reports whether a task mostly waits for an upload. That may take hours, so it takes no slot.
 func followsUpload(v *state.View, k *state.Task) bool {
-	if k.Kind != state.Extract {
+	if !k.Kind.PreparesAudio() {
 		return false
 	}
 	job, _ := v.Job(k.Job)

@@ -125,6 +125,9 @@ func (p *planner) place(k *state.Task) *candidate {
 		return nil
 	}
 	rule := p.rule(k)
+	if c := p.receiverOf(k, rule); c != nil {
+		return c
+	}
 	var best *candidate
 	var most float64
 	consider := func(c *candidate, share float64) {
@@ -172,6 +175,9 @@ func (p *planner) willServe(c *candidate, r rule, n need) bool {
 
 // assign assigns a task to a node.
 func (p *planner) assign(c *candidate, k *state.Task) {
+	if followsUpload(p.view, k) {
+		return
+	}
 	c.add(k, p.memoryOf(k))
 	p.heap.update(c, p.lane)
 }

@@ -53,7 +53,8 @@ func (t *tx) openStage(id JobID) {
 	upload, arriving := t.view().UploadOf(jobs.Get(t.records, "id", key(string(id))))
 	for _, k := range all {
 		want := Waiting
-		if k.Stage > current || k.Kind.audioStep() > step || k.Kind == Assembly && unfinished || arriving && k.lacksBytes(&upload) {
+		follows := arriving && k.Kind == AudioPiece // it reads the extract while that is made
+		if k.Stage > current || k.Kind.audioStep() > step && !follows || k.Kind == Assembly && unfinished || arriving && k.lacksBytes(&upload) {
 			want = Blocked
 		}
 		if k.State != want && (k.State == Blocked || k.State == Waiting) {

@@ -35,6 +35,7 @@ type Config struct {
 	Encoders func() []uint64 // encoder bit set of each converting node, 0 if it reports none; nil if unknown
 	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
 	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
+	OwnSlots func() int      // that of this node; nil if unknown
 
 	// Fits returns an error if there is no disk space for a temporary result of at least that size, and for its parts. It may be nil.
 	Fits func(input blobs.Ref, result, parts int64) error
@@ -132,6 +133,9 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {
 		return nil, errAwaitsUpload
+	}
+	if early && upload.Resumable.Node == p.cfg.Node && p.cfg.OwnSlots != nil {
+		d.receiver = p.cfg.OwnSlots()
 	}
 	if err := p.resolveOptions(ctx, item, d); err != nil {
 		return nil, err

@@ -24,6 +24,9 @@ type draft struct {
 	tasks  []state.NewTask
 	index  media.Index // if it is split
 
+	receiver     int  // slots of the node that is receiving the input; 0 if that is complete
+	soundFollows bool // audio pieces are encoded during the upload
+
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
 }
@@ -112,7 +115,8 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 // prepareAudio adds the tasks that spare the audio task from fetching the film, and from encoding for long. It returns
 // what is left of that task's cost.
 func (d *draft) prepareAudio(cost, rate float64, slots []int) float64 {
-	pieces := d.plan.SoundPieces(rate, slots)
+	d.soundFollows = d.plan.SoundFollowsUpload(d.receiver, slots)
+	pieces := d.plan.SoundPieces(rate, slots, d.soundFollows)
 	if d.plan.ReadsExtract() && d.plan.Input.Size > plan.SmallInput && (len(slots) > 1 || pieces != nil) {
 		d.tasks = append(d.tasks, d.task(state.Extract, "", plan.StartCost))
 	}

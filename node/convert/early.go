@@ -22,9 +22,9 @@ func (d *draft) awaitBytes(early *state.EarlyInput) error {
 	const margin = 64 << 10 // sparse files are filled in pages
 	tail := early.Content.Blob.Size - early.Tail.Size
 	for i := range d.tasks {
-		switch k := &d.tasks[i]; k.Kind {
-		case state.Extract: // it follows the upload
-		case state.Segment:
+		switch k := &d.tasks[i]; {
+		case k.Kind == state.Extract, k.Kind == state.AudioPiece && d.soundFollows: // they follow the upload
+		case k.Kind == state.Segment:
 			for _, s := range d.plan.SegmentSpans(d.index, media.Segment{From: k.From, To: k.To}) {
 				if s.From-margin < tail {
 					k.Awaits = max(k.Awaits, min(s.To+margin, tail))

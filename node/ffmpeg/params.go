@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strings"
 
@@ -28,6 +29,9 @@ type Params struct {
 	Threads int        // of the decoder and of the encoder; below 1: all processors
 	Urgency Urgency
 
+	// Stream replaces Input for one run that only reads forwards. The run closes it, which must end a Read that waits.
+	Stream io.ReadCloser
+
 	MaxBytes   int64   // the output's largest size; 0: 2 TB
 	MaxSeconds float64 // the output's longest duration; 0: 6 h
 }
@@ -49,6 +53,9 @@ const MaxFiles = MaxOpenFiles / 2
 
 // Source returns the URL of the input for ffmpeg.
 func (p Params) Source() string {
+	if p.Stream != nil {
+		return "pipe:0"
+	}
 	if len(p.More) == 0 {
 		return "file:" + p.Input
 	}
@@ -59,10 +66,18 @@ func (p Params) Source() string {
 func (p Params) Paths() []string { return append([]string{p.Input}, p.More...) }
 
 // Inputs returns the names of the input, which must not appear in logs.
-func (p Params) Inputs() []string { return append([]string{p.Source(), p.Input}, p.More...) }
+func (p Params) Inputs() []string {
+	if p.Stream != nil {
+		return nil
+	}
+	return append([]string{p.Source(), p.Input}, p.More...)
+}
 
 // CheckInput rejects input paths that ffmpeg could misinterpret.
 func (p Params) CheckInput() error {
+	if p.Stream != nil {
+		return nil
+	}
 	if len(p.More) >= MaxFiles {
 		return fmt.Errorf("ffmpeg: the input is split across %d files", len(p.More)+1)
 	}
@@ -99,6 +114,9 @@ func (p Params) GuardArgs() []string {
 	args := append(guardArgs(p.Info.Container, decoders), largeWAVArgs(p.Info)...)
 	if len(p.More) > 0 {
 		args[1] += ",concat"
+	}
+	if p.Stream != nil {
+		args[1] = "pipe"
 	}
 	return args
 }

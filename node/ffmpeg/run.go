@@ -35,6 +35,7 @@ type Invocation struct {
 	Duration       float64  // expected seconds of output, 0 for unknown
 	Threads        int
 	urgency        Urgency
+	stream         io.ReadCloser // see [Params]
 	film           media.Stream  // of the input
 	Reserved, Peak uint64        // bytes that the encoder reserves in addition, and that the run is expected to use
 	Spent          time.Duration // wall time used by earlier children of this conversion
@@ -64,6 +65,7 @@ func (r *Runner) NewInvocation(p Params, args []string) Invocation {
 		Inputs:     p.Inputs(),
 		Threads:    p.Threads,
 		urgency:    p.Urgency,
+		stream:     p.Stream,
 		film:       film,
 		MaxBytes:   p.MaxBytes,
 		MaxSeconds: p.MaxSeconds,
@@ -113,7 +115,13 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		FileBytes: uint64(m.MaxBytes) + headroom,
 		urgency:   m.urgency,
 	}
-	res, err := runFed(ctx, r.tools.dialect.translate(withBitmapGraph(m.Feeder)), child{
+	run := func(c child) (outcome, error) {
+		if m.stream != nil {
+			return runStreamed(ctx, m.stream, c)
+		}
+		return runFed(ctx, r.tools.dialect.translate(withBitmapGraph(m.Feeder)), c)
+	}
+	res, err := run(child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
 		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.Args))),

@@ -33,7 +33,7 @@ const (
 var errNoPiece = errors.New("the audio cannot be encoded in pieces")
 
 // Sound encodes one piece of an audio track, for [Task.Sounds]. If the file does not allow that, the output says
-// so and the error is nil. Progress and blocking are as for [Encoder.Convert].
+// so and the error is nil; with a Stream as the input, it is an error. Progress and blocking are as for [Encoder.Convert].
 func (e *Encoder) Sound(ctx context.Context, t Task, piece plan.SoundPiece, progress func(ffmpeg.Progress)) (Report, error) {
 	t.Threads = 1
 	a, err := e.begin(t)
@@ -49,7 +49,7 @@ func (e *Encoder) Sound(ctx context.Context, t Task, piece plan.SoundPiece, prog
 	rising := &risingProgress{to: progress}
 	var report Report
 	report.Result, err = e.encodeSound(ctx, a.withoutVideo(), piece, rising.report)
-	if ctx.Err() == nil && rulesOutPieces(err) {
+	if ctx.Err() == nil && t.Stream == nil && rulesOutPieces(err) {
 		e.runner.Logger().InfoContext(ctx, "leaving an audio track to a single task", "err", err)
 		err = os.WriteFile(a.Output, []byte(noSoundFile), 0o600)
 	}
@@ -81,13 +81,15 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 	if !a.plan.AllowsSoundPieces() || piece.From < 0 || piece.To != 0 && piece.To <= piece.From {
 		return ffmpeg.Result{}, errNoPiece
 	}
-	in, err := check.Describe(ctx, e.runner, a.Info, a.Paths()...)
-	if err != nil {
-		return ffmpeg.Result{}, err
+	if a.Stream == nil { // the times of a stream are not known yet; if they turn out to matter, the piece is not used
+		in, err := check.Describe(ctx, e.runner, a.Info, a.Paths()...)
+		if err != nil {
+			return ffmpeg.Result{}, err
+		}
+		a.Info, _ = withAudioTimes(a.plan, in)
+		a.times = in.Times
+		a = a.planned()
 	}
-	a.Info, _ = withAudioTimes(a.plan, in)
-	a.times = in.Times
-	a = a.planned()
 	sounds := a.tracks.EncodedSounds()
 	at := slices.IndexFunc(sounds, func(sound media.Stream) bool { return sound.Index == piece.Track })
 	if at < 0 {
@@ -118,7 +120,7 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 	case result.Log != "": // the check of the whole track must know of damage
 		return result, fmt.Errorf("%w: %s", errNoPiece, result.Log)
 	}
-	return result, writeSoundFile(a.Output, dir, piece)
+	return result, writeSoundFile(a.Output, dir, piece, a.soundSettings(sounds[at]))
 }
 
 // firstEncoded returns the frame of the track at which the encoder of a piece starts.

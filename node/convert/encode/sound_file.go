@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
@@ -32,7 +33,7 @@ type soundHeader struct {
 	Magic             [8]byte
 	Track, From, To   int64 // of the piece
 	Rate, First, End  int64 // timestamps in samples
-	Config            [sha256.Size]byte
+	Config, Settings  [sha256.Size]byte
 	HeadSize, AllSize int64 // bytes of the head, and of the head and the frames
 }
 
@@ -41,8 +42,13 @@ var soundMagic = [8]byte([]byte("mallasp1"))
 // noSoundFile is the content of a [SoundFile] whose track cannot be encoded in pieces.
 const noSoundFile = "This track cannot be encoded in pieces.\n"
 
+// soundSettings returns a hash of how a track is filtered and encoded.
+func (a attempt) soundSettings(sound media.Stream) [sha256.Size]byte {
+	return sha256.Sum256([]byte(strings.Join(audioTrackArgs(a, ":a", sound), " ")))
+}
+
 // writeSoundFile writes the frames of a piece, from the files that FFmpeg left in dir.
-func writeSoundFile(path, dir string, piece plan.SoundPiece) (err error) {
+func writeSoundFile(path, dir string, piece plan.SoundPiece, settings [sha256.Size]byte) (err error) {
 	times, err := readSoundTimes(filepath.Join(dir, timesName))
 	if err != nil {
 		return err
@@ -71,7 +77,7 @@ func writeSoundFile(path, dir string, piece plan.SoundPiece) (err error) {
 	nanos := func(frame int) int64 { return start(frame)/times.rate*1e9 + start(frame)%times.rate*1e9/times.rate }
 	h := soundHeader{
 		Magic: soundMagic, Track: int64(piece.Track), From: int64(piece.From), To: int64(piece.To), Rate: times.rate, First: start(from), End: start(to),
-		Config: sha256.Sum256(track.Config), HeadSize: int64(len(track.Head)),
+		Config: sha256.Sum256(track.Config), Settings: settings, HeadSize: int64(len(track.Head)),
 	}
 	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -119,7 +125,7 @@ func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound
 			continue
 		}
 		path := a.Output + ".sound" + strconv.Itoa(sound.Index)
-		rate, err := joinSound(ctx, path, pieces)
+		rate, err := joinSound(ctx, path, pieces, a.soundSettings(sound))
 		if err != nil {
 			e.runner.Logger().InfoContext(ctx, "encoding an audio track without its pieces", "err", err)
 			e.runner.Discard(path)
@@ -131,7 +137,7 @@ func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound
 }
 
 // joinSound writes the pieces of one track as a Matroska file, and returns its sample rate.
-func joinSound(ctx context.Context, path string, pieces []SoundFile) (rate int64, err error) {
+func joinSound(ctx context.Context, path string, pieces []SoundFile, settings [sha256.Size]byte) (rate int64, err error) {
 	if pieces[0].From != 0 || pieces[len(pieces)-1].To != 0 {
 		return 0, errors.New("a piece is missing")
 	}
@@ -144,6 +150,9 @@ func joinSound(ctx context.Context, path string, pieces []SoundFile) (rate int64
 	for _, piece := range pieces {
 		if last, err = appendSound(out, piece, last); err != nil || ctx.Err() != nil {
 			return 0, errors.Join(err, ctx.Err())
+		}
+		if last.Settings != settings {
+			return 0, errors.New("a piece was encoded with other settings")
 		}
 	}
 	return last.Rate, nil

@@ -69,13 +69,16 @@ const (
 	soundShare       = 8   // a piece should take at most 1/soundShare of the mesh's time
 	maxTrackPieces   = 8
 	maxSoundPieces   = 48
+	maxFollowers     = 12   // pieces that run on one machine at once
+	ampleSlots       = 8    // with which a machine encodes the audio of a film about as fast as it arrives
 	maxTracksInPiece = 24   // FFmpeg keeps a file open for each
 	leastGain        = 0.05 // share by which one more piece must shorten all pieces
 )
 
 // SoundPieces divides the encoded audio into pieces, in the order of tracks and time. It returns nil if one task should encode
-// all of it, because that is not what the mesh waits for. rate and slots are as for [Plan.Split]. It is pure.
-func (p Plan) SoundPieces(rate float64, slots []int) []SoundPiece {
+// all of it, because that is not what the mesh waits for. rate and slots are as for [Plan.Split], and following is the result of
+// [Plan.SoundFollowsUpload]. It is pure.
+func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiece {
 	sounds := p.Tracks.EncodedSounds()
 	if !p.AllowsSoundPieces() || len(sounds) == 0 || len(sounds) > maxTracksInPiece {
 		return nil
@@ -89,10 +92,14 @@ func (p Plan) SoundPieces(rate float64, slots []int) []SoundPiece {
 	if len(slots) > 1 { // segments start during the upload, and audio after it
 		spare /= 2
 	}
-	if serial < minSoundsCost || serial <= spare {
+	if serial < minSoundsCost || serial <= spare && !following {
 		return nil
 	}
-	most := max(1, min(maxTrackPieces, min(maxSoundPieces, all)/len(sounds)))
+	most := min(maxSoundPieces, all)
+	if following {
+		most = min(maxFollowers, all)
+	}
+	most = max(1, min(maxTrackPieces, most/len(sounds)))
 	var pieces []SoundPiece
 	for _, sound := range sounds {
 		w, n := p.soundWork(sound), 1
@@ -101,10 +108,19 @@ func (p Plan) SoundPieces(rate float64, slots []int) []SoundPiece {
 		}
 		pieces = append(pieces, w.pieces(sound.Index, n)...)
 	}
-	if len(pieces) == 1 {
+	if len(pieces) == 1 && !following {
 		return nil
 	}
 	return pieces
+}
+
+// SoundFollowsUpload reports whether the machine that receives a film should encode its audio while it arrives. It has
+// so many slots, and slots are those of all machines. A weak one would delay the others. It is pure.
+func (p Plan) SoundFollowsUpload(receiver int, slots []int) bool {
+	if receiver == 0 || len(p.Tracks.EncodedSounds()) > maxFollowers {
+		return false
+	}
+	return receiver >= ampleSlots || !slices.ContainsFunc(slots, func(n int) bool { return n > 2*receiver })
 }
 
 // AllowsSoundPieces reports whether the encoded audio tracks can be joined from pieces.

@@ -47,7 +47,7 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 	} {
 		row.o.Copy = spec.CopyNever
 		p := New(spectest.To(row.format, row.o), row.info)
-		pieces := p.SoundPieces(0, slices.Repeat([]int{row.slots}, row.machines))
+		pieces := p.SoundPieces(0, slices.Repeat([]int{row.slots}, row.machines), false)
 		if len(pieces) != row.want {
 			t.Errorf("%s: got %d pieces, want %d: %v", row.name, len(pieces), row.want, pieces)
 		}

@@ -202,11 +202,13 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
 func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = true })
-	leave, err := w.queues.acquire(ctx, t.task)
-	if err != nil {
-		return encode.Report{}, err
+	if t.upload == nil || !t.task.Kind.PreparesAudio() { // following an upload may take hours
+		leave, err := w.queues.acquire(ctx, t.task)
+		if err != nil {
+			return encode.Report{}, err
+		}
+		defer leave()
 	}
-	defer leave()
 	t.began = time.Now()
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
 	report, err := convert(func(p ffmpeg.Progress) { w.updateStatus(t.attempt, func(r *running) { r.progress = p }) })

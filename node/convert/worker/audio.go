@@ -38,11 +38,13 @@ func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
 
 // audioPiece encodes a time range of one audio track.
 func (w *Worker) audioPiece(ctx context.Context, t *taskRun) (taskOutput, error) {
-	in, err := w.nonVideoInput(ctx, t)
+	p, err := w.pieceParams(ctx, t)
 	if err != nil {
 		return taskOutput{}, err
 	}
-	p := w.params(t, "piece", in...)
+	if p.Stream != nil {
+		defer p.Stream.Close()
+	}
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 		return w.cfg.FFmpeg.Sound(ctx, p, pieceOf(&t.task), progress)
 	})
@@ -50,6 +52,20 @@ func (w *Worker) audioPiece(ctx context.Context, t *taskRun) (taskOutput, error)
 		return taskOutput{}, err
 	}
 	return w.storePart(ctx, t, p.Output, report, 0)
+}
+
+// pieceParams returns the task of an audio piece with its input, which during an upload is a stream.
+func (w *Worker) pieceParams(ctx context.Context, t *taskRun) (p encode.Task, err error) {
+	switch {
+	case t.upload == nil:
+		in, err := w.nonVideoInput(ctx, t)
+		return w.params(t, "piece", in...), err
+	case t.upload.Resumable.Node != w.cfg.Node: // it would fetch the whole film
+		return p, errAwaitsUpload
+	}
+	p = w.params(t, "piece")
+	p.Stream, err = w.followUpload(ctx, t)
+	return p, err
 }
 
 func pieceOf(k *state.Task) plan.SoundPiece {
@@ -80,6 +96,15 @@ func (w *Worker) extract(ctx context.Context, t *taskRun) (made taskOutput, err 
 			return made, err
 		}
 		return w.storePart(ctx, t, path, encode.Report{}, 0)
+	}
+	if t.upload != nil {
+		r, err := w.followUpload(ctx, t)
+		if err != nil {
+			return made, err
+		}
+		defer r.Close()
+		made.content.Blob, err = w.cfg.Intake.Write(ctx, t.output, r, blobs.MaxBlobSize)
+		return made, err
 	}
 	err = w.readInput(ctx, t, func(in io.ReaderAt) (err error) {
 		r, pipe := io.Pipe()
@@ -126,6 +151,9 @@ func (w *Worker) nonVideoInput(ctx context.Context, t *taskRun) (paths []string,
 		return w.input(ctx, t)
 	}
 	err = w.withShared(ctx, t, func(in *wholeInput) (err error) {
+		if x := in.growing.Load(); x.complete() {
+			in.extract = []string{x.path}
+		}
 		if in.extract == nil {
 			in.extract, err = w.fillExtract(ctx, t, filepath.Join(in.dir, "extract-"+t.output))
 		}

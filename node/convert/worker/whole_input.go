@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"malla/blobs"
 	"malla/cluster/state"
@@ -23,6 +24,8 @@ type wholeInput struct {
 	dir   string
 	users int
 	keep  bool // segments read it, so it stays until the last one is finished
+
+	growing atomic.Pointer[growingExtract] // see [Worker.followUpload]
 
 	turn     chan struct{} // holds a value while a task uses the fields below
 	paths    []string
@@ -145,7 +148,11 @@ func (w *Worker) releaseInput(t *taskRun) {
 	}
 	w.inputs.mu.Lock()
 	t.input.users--
+	unused := t.input.users == 0
 	w.inputs.mu.Unlock()
+	if unused {
+		t.input.growing.Load().abandon()
+	}
 	w.dropUnusedInputs(w.cfg.State.View())
 }
 
@@ -154,7 +161,7 @@ func (w *Worker) dropUnusedInputs(view *state.View) {
 	var unused []string
 	w.inputs.mu.Lock()
 	for job, in := range w.inputs.byJob {
-		if in.users == 0 && !(in.keep && hasUnfinished(view, job, encodesPart)) && !hasUnfinished(view, job, isAudioPiece) {
+		if in.users == 0 && !(in.keep && hasUnfinished(view, job, encodesPart)) && !hasUnfinished(view, job, readsExtract) {
 			unused = append(unused, in.dir)
 			delete(w.inputs.byJob, job)
 		}
@@ -171,7 +178,7 @@ func encodesPart(k *state.Task) bool {
 	return k.Kind == state.Segment || k.Kind == state.FirstPass || k.Kind == state.Sample
 }
 
-func isAudioPiece(k *state.Task) bool { return k.Kind == state.AudioPiece }
+func readsExtract(k *state.Task) bool { return k.Kind == state.AudioPiece || k.Kind == state.Audio }
 
 func hasUnfinished(view *state.View, job state.JobID, wanted func(*state.Task) bool) bool {
 	for k := range view.TasksOf(job) {
