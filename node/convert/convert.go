@@ -134,7 +134,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {
 		return nil, errAwaitsUpload
 	}
-	if early && upload.Resumable.Node == p.cfg.Node && p.cfg.OwnSlots != nil {
+	if d.arriving = early; early && upload.Resumable.Node == p.cfg.Node && p.cfg.OwnSlots != nil {
 		d.receiver = p.cfg.OwnSlots()
 	}
 	if err := p.resolveOptions(ctx, item, d); err != nil {

@@ -24,7 +24,8 @@ type draft struct {
 	tasks  []state.NewTask
 	index  media.Index // if it is split
 
-	receiver     int  // slots of the node that is receiving the input; 0 if that is complete
+	arriving     bool // the input is being uploaded
+	receiver     int  // slots of the node that receives it, if that is this one
 	soundFollows bool // audio pieces are encoded during the upload
 
 	name     string // of the output; may be empty
@@ -90,7 +91,11 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 
 // splitIntoSegments creates a task for each segment, or sets d.whole to the reason for not splitting.
 func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slots []int, level int) {
-	cuts, err := d.plan.Split(x, rate, slots)
+	split := d.plan.Split
+	if d.arriving {
+		split = d.plan.SplitArriving
+	}
+	cuts, err := split(x, rate, slots)
 	if err != nil {
 		d.whole = err.Error()
 		return

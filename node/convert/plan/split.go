@@ -35,6 +35,7 @@ const (
 	maxSegments       = 340  // of full size; beyond that, segments grow
 	MinSegmentFrames  = 8    // minimum frames per segment
 	maxSegmentShare   = 0.65 // cutting gains nothing if one segment exceeds this share
+	firstShare        = 0.01 // of an arriving film, for each of its first segments
 	defaultSlots      = 8    // assumed if the number is unknown
 
 	alike, mixed = 1.2, 1.5 // parts of the remainder per slot: one small machine, otherwise
@@ -48,10 +49,20 @@ const (
 // the mesh has learned for this [spec.Request.CostClass], or 0 if unknown. slots is the number of
 // concurrent tasks of each machine, or empty if unknown. The error is [ffmpeg.ErrUnfit].
 func (p Plan) Split(x media.Index, rate float64, slots []int) (Cuts, error) {
+	return splitter{index: x, plan: p, slots: slots}.split(rate)
+}
+
+// SplitArriving is like [Plan.Split] for a film that is being uploaded. Its first segments are short, so that every
+// machine soon has one.
+func (p Plan) SplitArriving(x media.Index, rate float64, slots []int) (Cuts, error) {
+	return splitter{index: x, plan: p, slots: slots, arriving: true}.split(rate)
+}
+
+func (s splitter) split(rate float64) (Cuts, error) {
+	p := s.plan
 	if err := p.Format.Fits(p.Input); err != nil {
 		return Cuts{}, err
 	}
-	s := splitter{index: x, plan: p, slots: slots}
 	s.cost = costOf(p, rate)
 	if from, to := s.frames(); to > from && s.cost.film > 0 {
 		s.cost.film = float64(to-from) * p.Video.framesPerInput() * float64(p.Video.Pixels()) * rateOf(p, rate) / 1e9
@@ -157,8 +168,11 @@ func (s splitter) targetCost(left float64) float64 {
 		parts = unequal
 	}
 	longest := max(maxSegmentCost, s.cost.film/maxSegments, min(s.intervalCost, maxIntervalCost))
+	if s.arriving {
+		longest = min(longest, max(firstShare*s.cost.film, (s.cost.film-left)/float64(slots)))
+	}
 	least := max(minSegmentCost, min(s.cost.film/(lastParts*float64(slots)), minSegmentCostCap), s.cost.film/segmentLimit)
-	return min(max(left/(parts*float64(slots)), least), longest)
+	return max(min(left/(parts*float64(slots)), longest), least)
 }
 
 // cut returns the end of a segment that starts at from and should have wish frames. It prefers a

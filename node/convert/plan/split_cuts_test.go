@@ -123,3 +123,16 @@ func TestSplitGivesUpIfOneSegmentHasMostOfTheWork(t *testing.T) {
 		t.Errorf("65.1%%: got %+v, want one piece, with no keyframe for 260 s", got)
 	}
 }
+
+func TestSplitOfAnArrivingFilmBeginsWithShortSegments(t *testing.T) {
+	info, x := plantest.Feature720(300)
+	p, rate, slots := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info), rateForCost(x, 900), []int{4, 4, 4}
+	usual, _ := p.Split(x, rate, slots)
+	got, err := p.SplitArriving(x, rate, slots)
+	if err != nil || len(got.Segments) < 12 || len(got.Segments) > len(usual.Segments)*5/4 {
+		t.Fatalf("got %d segments, %v, want little more than %d", len(got.Segments), err, len(usual.Segments))
+	}
+	if sixth, before := got.Segments[5].To, usual.Segments[5].To; sixth > len(x.Pictures)/12 || sixth > before/2 {
+		t.Errorf("got six segments up to frame %d of %d, and %d otherwise, want them to arrive much sooner", sixth, len(x.Pictures), before)
+	}
+}

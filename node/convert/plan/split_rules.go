@@ -27,6 +27,8 @@ type splitter struct {
 	cost  cost
 	slots []int // tasks that each machine runs at once; none: unknown
 
+	arriving bool // see [Plan.SplitArriving]
+
 	intervalCost float64 // CPU seconds from one keyframe of the output to the next
 	fewestFrames int     // of a segment, to stay within segmentLimit
 }

@@ -1,13 +1,16 @@
 package worker
 
-import "malla/cluster/schedule"
+import (
+	"malla/cluster/schedule"
+	"malla/cluster/state"
+)
 
 // threads returns the threads of a task's encoder. A segment usually has one, and a whole conversion has all. If
 // memory is short, the leader assigns fewer segments, and these share the processors.
 func (w *Worker) threads(t *taskRun) int {
 	threads := w.cfg.Threads
 	if encodesPart(&t.task) {
-		threads = 1
+		threads = w.segmentThreads(t)
 	}
 	if t.task.Memory == 0 || w.cfg.Memory == nil {
 		return threads
@@ -31,4 +34,23 @@ func (w *Worker) threads(t *taskRun) int {
 		threads--
 	}
 	return threads
+}
+
+// segmentThreads returns 1, unless the mesh encodes a film faster than it is uploaded. The job then ends with its last
+// segment, so that should use the idle slots.
+func (w *Worker) segmentThreads(t *taskRun) int {
+	const most = 8 // encoders gain little from more
+	view, busy := w.cfg.State.View(), 0
+	if t.task.Awaits == 0 {
+		return 1
+	}
+	for range view.FirstWaiting(t.task.Priority, state.LongQueue) {
+		return 1
+	}
+	for k := range view.TasksOn(w.cfg.Node) {
+		if k.Queue() == state.LongQueue && !k.Kind.PreparesAudio() {
+			busy++
+		}
+	}
+	return min(max(1, w.cfg.Slots/max(1, busy)), most)
 }

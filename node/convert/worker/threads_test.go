@@ -37,3 +37,23 @@ func TestThreadsFillTheProcessorsWithinTheMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestThreadsUseIdleSlotsForAFilmThatArrivesSlowly(t *testing.T) {
+	for _, row := range []struct {
+		awaits                  int64
+		assigned, waiting, want int
+	}{{1, 1, 0, 8}, {1, 4, 0, 4}, {1, 16, 0, 1}, {1, 1, 1, 1}, {0, 1, 0, 1}} {
+		m := newMesh(t)
+		for i := range row.assigned + row.waiting {
+			id := fmt.Sprint(i)
+			m.must(state.AddJob{ID: state.JobID(id), Owner: "u1", Media: "m1", Format: "mkv", Tasks: []state.NewTask{{ID: state.TaskID(id), Kind: state.Segment}}})
+			if i < row.assigned {
+				m.give(id)
+			}
+		}
+		w := New(Config{Node: "n1", State: m.state, Slots: 16, Threads: 16})
+		if got := w.threads(&taskRun{task: state.Task{Kind: state.Segment, Awaits: row.awaits}}); got != row.want {
+			t.Errorf("%+v: got %d threads", row, got)
+		}
+	}
+}
