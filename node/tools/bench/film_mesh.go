@@ -47,7 +47,7 @@ func (c meshCase) minute() float64 { return c.upload / uploadMinutes }
 // realMeshes measures meshes in which x264 does all the work that was asked for.
 func (b *filmBench) realMeshes(ctx context.Context) error {
 	var plain *encodeCost
-	for _, c := range []meshCase{{nodes: 3, upload: 30, goal: 1.15}, {nodes: 8, upload: 60, goal: 1.3}} {
+	for _, c := range []meshCase{{nodes: 3, upload: 60, goal: 1.15}, {nodes: 8, upload: 150, goal: 1.3}} {
 		if !b.wants(fmt.Sprint(c.nodes)) {
 			continue
 		}
@@ -72,7 +72,7 @@ func (b *filmBench) realMeshes(ctx context.Context) error {
 
 // simulatedMeshes measures 32 nodes, or the series that ends with them.
 func (b *filmBench) simulatedMeshes(ctx context.Context) error {
-	cases := []meshCase{{nodes: 1, upload: 10}, {nodes: 3, upload: 15}, {nodes: 8, upload: 30}, {nodes: 16, upload: 45}, {nodes: 32, upload: 60, goal: 1.5}}
+	cases := []meshCase{{nodes: 1, upload: 15}, {nodes: 3, upload: 45}, {nodes: 8, upload: 90}, {nodes: 16, upload: 130}, {nodes: 32, upload: 200, goal: 1.5}}
 	switch {
 	case b.wants("simulated"):
 	case b.wants("32"):
@@ -104,7 +104,7 @@ func (b *filmBench) meshFilm(ctx context.Context) (filmFile, error) {
 	if err := mesh.CanStandApart(); err != nil {
 		return filmFile{}, fmt.Errorf("throttled lines need root, ip and tc; -cases alone,tenfold does not: %w", err)
 	}
-	return b.shaped(ctx, testmedia.Miniature(), b.filmSeconds)
+	return b.shaped(ctx, testmedia.Miniature(), 2*b.filmSeconds)
 }
 
 // onMesh converts the film on a new mesh, and prints the result.

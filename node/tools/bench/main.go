@@ -137,7 +137,7 @@ func main() {
 	flag.IntVar(&s.films, "films", 6, "fairness: how many films")
 	flag.Float64Var(&s.cores, "cores", 0.4, "speedup: of each node")
 	flag.StringVar(&s.film, "film", "light", "speedup: light, for a film of little work a segment, or full")
-	flag.Float64Var(&s.filmSeconds, "film-seconds", 120, "film: length of the remux, which has 4 MB a second; the other large films grow with it")
+	flag.Float64Var(&s.filmSeconds, "film-seconds", 120, "film: scales the large films, which have 4 MB a second; that of the meshes is twice as long")
 	flag.Float64Var(&s.stretch, "stretch", 1, "film: makes lines and processors so many times slower, for a machine that cannot keep up")
 	flag.StringVar(&s.plot, "plot", "", "film: write an SVG of the case simulated to this file")
 	flag.IntVar(&s.size, "size", 2000, "blobs: MB of the file")
