@@ -89,7 +89,7 @@ func (j Job) Ended() bool { return j.Status == Completed || j.Status == Failed }
 type Task struct {
 	ID         string    `json:"task_id"`
 	Seq        int       `json:"seq"`            // position among the job's tasks, starting at 0; segments are in playback order
-	Kind       string    `json:"kind"`           // convert, segment, audio, assembly, first_pass, sample, estimate
+	Kind       string    `json:"kind"`           // convert, segment, extract, audio_piece, audio, assembly, first_pass, sample, estimate
 	State      string    `json:"state"`          // blocked, waiting, assigned, finished, given_up, dropped
 	Attempt    int       `json:"attempt"`        // number of the current or last attempt; 0 before the first
 	Node       string    `json:"node,omitempty"` // node name

@@ -33,6 +33,7 @@ import (
 type filmRig struct {
 	*transcodeRig
 	size     int64
+	fast     bool         // the line is not slow, since time is real
 	gone     atomic.Int64 // bytes of the upload that have left the command
 	goneThen atomic.Int64 // when the first segment started
 	sent     [12]atomic.Int64
@@ -52,6 +53,11 @@ func withFilmRig(t *testing.T, nodes int, test func(*testing.T, *filmRig), chang
 	f, tools := &filmRig{}, ffmpegtest.FastSegments(t, "ultrafast", "")
 	watched := func(i int, cfg *node.Config) {
 		cfg.FFmpeg, cfg.Logger, cfg.Sockets = tools, slog.New(taskWatcher{rig: f, node: i}), countingSockets{cfg.Sockets, &f.sent[i]}
+		// Simulated time stands still while FFmpeg runs, so that must not wait for the upload. A weak receiver leaves the
+		// audio until afterwards.
+		if i < 2 {
+			cfg.Slots = 1 + 2*i
+		}
 	}
 	withTranscodeRig(t, nodes, func(t *testing.T, r *transcodeRig) {
 		f.transcodeRig = r
@@ -60,13 +66,28 @@ func withFilmRig(t *testing.T, nodes int, test func(*testing.T, *filmRig), chang
 	}, append([]func(int, *node.Config){watched}, changes...)...)
 }
 
+var largeFilm = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "film-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "made.mkv")
+	if err := testmedia.BluRay.Scaled(160).Write(context.Background(), path, filmSeconds); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
+
 // writeFilm writes a.mkv, or another container that is copied from it.
-func (f *filmRig) writeFilm(name string, seconds float64, options ...string) {
+func (f *filmRig) writeFilm(name string, options ...string) {
 	f.t.Helper()
-	made := filepath.Join(f.t.TempDir(), "made.mkv")
-	if err := testmedia.BluRay.Scaled(160).Write(f.t.Context(), made, seconds); err != nil {
+	film, err := largeFilm()
+	if err != nil {
 		f.t.Fatal(err)
 	}
+	made := filepath.Join(f.t.TempDir(), "made.mkv")
+	lays(f.t, made, film)
 	args := slices.Concat([]string{"-i", made, "-map", "0", "-map", "-0:a:0", "-c", "copy"}, options, []string{f.at(name)})
 	if out, err := ffmpegtest.Command(f.t, args...).CombinedOutput(); err != nil {
 		f.t.Fatalf("%v: %s", err, out)
@@ -105,6 +126,12 @@ func (f *filmRig) reached(ctx context.Context, phase string, node int) {
 // wantRightFilm compares a result with a.mkv, and wants nothing else to be left.
 func (f *filmRig) wantRightFilm(source, result string) {
 	f.t.Helper()
+	f.wantSameFilm(source, result)
+	f.wantNothingBut(source, result)
+}
+
+func (f *filmRig) wantSameFilm(source, result string) {
+	f.t.Helper()
 	if f.mu.Lock(); f.phase != "" {
 		f.t.Errorf("the phase %s never began", f.phase)
 	}
@@ -123,7 +150,6 @@ func (f *filmRig) wantRightFilm(source, result string) {
 			f.t.Errorf("track %d: got %d more samples than the source has, want at most an encoder's padding", track, extra)
 		}
 	}
-	f.wantNothingBut(source, result)
 }
 
 // frameTimes returns when the frames of a film are shown, in seconds.
@@ -204,7 +230,9 @@ type slowBody struct {
 func (b slowBody) Read(p []byte) (int, error) {
 	const perSecond = 3_000_000
 	n, err := b.ReadCloser.Read(p)
-	time.Sleep(time.Duration(n) * time.Second / perSecond) // simulated
+	if !b.rig.fast {
+		time.Sleep(time.Duration(n) * time.Second / perSecond) // simulated
+	}
 	if b.rig.gone.Add(int64(n)) > b.rig.size*2/3 {
 		b.rig.reached(context.Background(), "upload", 0)
 	}
@@ -293,7 +321,7 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
 			suite.LongExcept(t, "6")
 			withFilmRig(t, nodes, func(t *testing.T, f *filmRig) {
-				f.writeFilm("a.mkv", filmSeconds)
+				f.writeFilm("a.mkv")
 				job := f.transcodeJob("a.mkv", "b.mp4", splitFilm...)
 				f.wantEarlyStart(job)
 				time.Sleep(20 * time.Second) // simulated; repair must not move anything either
@@ -315,16 +343,81 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 	}
 }
 
+func TestLargeFilmHasItsAudioEncodedDuringItsUpload(t *testing.T) {
+	suite.Slow(t)
+	for _, event := range []string{"nothing", "the command stops", "the receiver dies"} {
+		t.Run(event, func(t *testing.T) {
+			suite.LongExcept(t, "nothing")
+			f, tools := &filmRig{fast: true}, ffmpegtest.FastSegments(t, "ultrafast", "")
+			f.transcodeRig = newTranscodeRig(t, 3, func(_ int, cfg *node.Config) { cfg.FFmpeg, cfg.Slots = tools, 1 })
+			f.network = slowLine{f, f.network}
+			f.writeFilm("a.mkv")
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			f.during("upload", func(int) {
+				f.awaitAudioProgress()
+				switch event {
+				case "the command stops":
+					interrupt()
+				case "the receiver dies":
+					f.mesh.Node(0).Kill()
+				}
+			})
+			if event == "the command stops" {
+				f.env.ctx = ctx
+				f.fails(exitInterrupted, "To resume", append([]string{"transcode", f.at("a.mkv"), f.at("b.mp4")}, splitFilm...)...)
+				f.env.ctx = t.Context()
+			}
+			job := f.transcodeJob("a.mkv", "b.mp4", splitFilm...)
+			for _, k := range tasksOf(job, "audio_piece") {
+				if followed := k.Node == "node1" && k.Attempt == 1; followed == (event == "the receiver dies") {
+					t.Errorf("got %+v, want it on the receiver unless that dies", k)
+				}
+			}
+			f.wantSameFilm("a.mkv", "b.mp4")
+			for i := range f.mesh.Len() {
+				nd := f.mesh.Node(i)
+				if again := nd.Logged("without its pieces"); len(again) > 0 {
+					t.Errorf("got %q, want the pieces to be used", again)
+				}
+				nodetest.Eventually(t, "the extract is deleted", func() error {
+					if left, _ := filepath.Glob(filepath.Join(nd.Data(), "scratch/tasks/*")); nd.Node != nil && len(left) > 0 {
+						return fmt.Errorf("%s is left", left[0])
+					}
+					return nil
+				})
+			}
+		})
+	}
+}
+
+// awaitAudioProgress waits until FFmpeg has encoded some audio.
+func (f *filmRig) awaitAudioProgress() {
+	client := &api.Client{Base: f.mesh.Node(0).URL(), Token: strings.TrimSpace(f.ok("tokens", "add", "watch", "--scope", "read"))}
+	nodetest.Eventually(f.t, "audio is encoded", func() error {
+		all, err := client.Jobs(f.t.Context(), "", 1)
+		if len(all) == 0 {
+			return fmt.Errorf("no job: %v", err)
+		}
+		job, err := client.Job(f.t.Context(), all[0].ID)
+		if !slices.ContainsFunc(tasksOf(job, "audio_piece"), func(k api.Task) bool { return k.Progress > 0 }) {
+			return fmt.Errorf("got %+v, %v", job.Tasks, err)
+		}
+		return nil
+	})
+}
+
 func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for name, row := range map[string]struct{ file, options string }{
 		"index at the end":   {"a.mp4", "-sn"},
 		"index at the start": {"a.mp4", "-sn -movflags +faststart"},
 		"cues at the start":  {"a.mkv", "-reserve_index_space 100000"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "index_at_the_end")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
-				f.writeFilm(row.file, filmSeconds, strings.Fields(row.options)...)
+				f.writeFilm(row.file, strings.Fields(row.options)...)
 				f.wantEarlyStart(f.transcodeJob(row.file, "b.mkv", splitFilm...))
 				f.wantRightFilm(row.file, "b.mkv")
 			})
@@ -333,15 +426,16 @@ func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
 }
 
 func TestLargeFilmWaitsForItsUploadIfItMust(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	const gap = `-bsf:v setts=pts=PTS+if(between(PTS\,15080\,15300)\,12\,0)` // the cues do not show that some frames are late
 	for name, row := range map[string]struct {
 		options, flags string
 		jobs           int
 	}{"uneven frames": {gap, "", 2}, "no cues": {"-live 1", "", 1}, "crop": {"", "--crop auto", 1}} {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "uneven_frames")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
-				f.writeFilm("a.mkv", filmSeconds, strings.Fields(row.options)...)
+				f.writeFilm("a.mkv", strings.Fields(row.options)...)
 				job := f.transcodeJob("a.mkv", "b.mkv", append(strings.Fields(row.flags), splitFilm...)...)
 				if f.jobs() != row.jobs || job.Redone != "" || row.jobs == 1 && job.Segments < 3 {
 					t.Errorf("got %d jobs, the last %+v, want %d", f.jobs(), job, row.jobs)
@@ -363,13 +457,14 @@ func resultOf(phase string) string {
 }
 
 func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, phase := range filmPhases {
 		for _, victim := range []string{"receiver", "assembler"} {
 			t.Run(victim+" "+phase, func(t *testing.T) {
+				suite.LongExcept(t, "receiver_upload")
 				killed := slices.Index([]string{"receiver", "assembler"}, victim)
 				withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
-					f.writeFilm("a.mkv", filmSeconds)
+					f.writeFilm("a.mkv")
 					f.during(phase, func(working int) {
 						if victim == "assembler" && phase == "assembly" {
 							killed = working
@@ -396,7 +491,7 @@ func TestLargeFilmOutlivesItsNodeInEachPhase(t *testing.T) {
 func TestLargeFilmIsJoinedAgainIfItsNodeDiesInTheMiddleOfTheDownload(t *testing.T) {
 	suite.Slow(t)
 	withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
-		f.writeFilm("a.mkv", filmSeconds, "-map", "0:a:0", "-strict", "-2") // TrueHD makes the result large
+		f.writeFilm("a.mkv", "-map", "0:a:0", "-strict", "-2") // TrueHD makes the result large
 		f.during("downloading", func(int) { f.mesh.Node(0).Kill() })
 		job := f.transcodeJob("a.mkv", "b.mkv", splitFilm...)
 		if joined := tasksOf(job, "assembly"); job.OutputSize <= 8<<20 || len(joined) != 1 || joined[0].Attempt != 2 {
@@ -407,9 +502,9 @@ func TestLargeFilmIsJoinedAgainIfItsNodeDiesInTheMiddleOfTheDownload(t *testing.
 }
 
 func TestLargeFilmHoldsUpNoOtherDuringItsUpload(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
-		f.writeFilm("a.mkv", filmSeconds)
+		f.writeFilm("a.mkv")
 		other := newShell(t)
 		other.env = f.env
 		other.env.HTTP = &http.Client{Transport: f.network.(slowLine).next}
@@ -431,11 +526,12 @@ func TestLargeFilmHoldsUpNoOtherDuringItsUpload(t *testing.T) {
 }
 
 func TestLargeFilmResumesAfterEachPhase(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, phase := range filmPhases {
 		t.Run(phase, func(t *testing.T) {
+			suite.LongExcept(t, "upload")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
-				f.writeFilm("a.mkv", filmSeconds)
+				f.writeFilm("a.mkv")
 				ctx, interrupt := context.WithCancel(t.Context())
 				f.during(phase, func(int) { interrupt() })
 				f.env.ctx = ctx
@@ -457,11 +553,12 @@ func TestLargeFilmResumesAfterEachPhase(t *testing.T) {
 }
 
 func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for name, share := range map[string]float64{"start": 0.1, "middle": 0.8, "end": 0.99, "shortened": 0} {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "middle")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
-				f.writeFilm("a.mkv", filmSeconds)
+				f.writeFilm("a.mkv")
 				f.during("upload", func(int) {
 					file, err := os.OpenFile(f.at("a.mkv"), os.O_WRONLY, 0)
 					if err == nil && share == 0 {
@@ -481,11 +578,12 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 }
 
 func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, dies := range []bool{false, true} {
 		t.Run(fmt.Sprint("its node dies: ", dies), func(t *testing.T) {
+			suite.LongExcept(t, "its_node_dies:_false")
 			withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
-				f.writeFilm("a.mkv", filmSeconds)
+				f.writeFilm("a.mkv")
 				served := t.TempDir()
 				old := time.Now().Add(-time.Hour)
 				if err := os.Link(f.at("a.mkv"), filepath.Join(served, "a.mkv")); err != nil || os.Chtimes(f.at("a.mkv"), old, old) != nil {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -39,12 +40,14 @@ type transcodeRig struct {
 
 func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeRig), changes ...func(int, *node.Config)) {
 	t.Parallel()
-	simnet.Run(t, func(t *testing.T) {
-		r := &transcodeRig{mesh: nodetest.New(t, nodes, changes...), dir: t.TempDir(), hook: func(*http.Request) {}}
-		r.shell = signUpAt(t, r.mesh.Node(0).URL())
-		r.network, r.env.HTTP = r.env.HTTP.Transport, &http.Client{Transport: r}
-		test(t, r)
-	})
+	simnet.Run(t, func(t *testing.T) { test(t, newTranscodeRig(t, nodes, changes...)) })
+}
+
+func newTranscodeRig(t *testing.T, nodes int, changes ...func(int, *node.Config)) *transcodeRig {
+	r := &transcodeRig{mesh: nodetest.New(t, nodes, changes...), dir: t.TempDir(), hook: func(*http.Request) {}}
+	r.shell = signUpAt(t, r.mesh.Node(0).URL())
+	r.network, r.env.HTTP = cmp.Or(r.env.HTTP.Transport, http.DefaultTransport), &http.Client{Transport: r}
+	return r
 }
 
 func (r *transcodeRig) RoundTrip(req *http.Request) (*http.Response, error) {

@@ -2,6 +2,10 @@ package encode
 
 import (
 	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
 	"math"
 	"os"
 	"os/exec"
@@ -11,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
@@ -65,11 +70,24 @@ func withExtract(t *testing.T, task Task) Task {
 // withPieces returns the task with pieces of all encoded tracks.
 func withPieces(t *testing.T, r *ffmpeg.Runner, task Task, cuts []int) Task {
 	t.Helper()
+	return withPiecesFrom(t, r, task, cuts, func() io.ReadCloser { return nil })
+}
+
+// withStreamedPieces is like withPieces, but FFmpeg gets the input through a pipe.
+func withStreamedPieces(t *testing.T, r *ffmpeg.Runner, task Task, cuts []int) Task {
+	t.Helper()
+	return withPiecesFrom(t, r, task, cuts, func() io.ReadCloser { return io.NopCloser(bytes.NewReader(mediatest.Read(t, task.Input))) })
+}
+
+func withPiecesFrom(t *testing.T, r *ffmpeg.Runner, task Task, cuts []int, stream func() io.ReadCloser) Task {
+	t.Helper()
 	for _, sound := range plan.New(task.Request, task.Info).Tracks.EncodedSounds() {
 		for i := range len(cuts) - 1 {
 			piece := plan.SoundPiece{Track: sound.Index, From: cuts[i], To: cuts[i+1]}
 			task.Output = filepath.Join(t.TempDir(), "piece")
-			if report, err := New(r).Sound(t.Context(), task, piece, nil); err != nil || report.Bytes == 0 {
+			one := task
+			one.Stream = stream()
+			if report, err := New(r).Sound(t.Context(), one, piece, nil); err != nil || report.Bytes == 0 {
 				t.Fatalf("piece %+v: got %d bytes, %v%s", piece, report.Bytes, err, ffmpegtest.Details(err))
 			}
 			wantOnlyOutput(t, task.Output)
@@ -227,10 +245,50 @@ func TestSoundPiecesJoinToTheSample(t *testing.T) {
 			t.Parallel()
 			row.o.Copy = spec.CopyNever
 			task := audioTask(t, r, filmWithSound(t, row.sound, row.args), row.format, row.o)
-			whole, joined := wantSameAudio(t, r, task, withPieces(t, r, withExtract(t, task), soundCuts), 1)
+			pieces := withPieces(t, r, withExtract(t, task), soundCuts)
+			whole, joined := wantSameAudio(t, r, task, pieces, 1)
 			wantCleanJoins(t, r, task, whole, joined)
+			for i, streamed := range withStreamedPieces(t, r, withExtract(t, task), soundCuts[2:]).Sounds {
+				if got, want := framesOf(t, streamed), framesOf(t, pieces.Sounds[2+i]); !bytes.Equal(got, want) {
+					t.Errorf("%+v: got %d other bytes from a stream, want the %d from a file", streamed.SoundPiece, len(got), len(want))
+				}
+			}
 		})
 	}
+}
+
+// framesOf returns a piece without its headers, which have random numbers.
+func framesOf(t *testing.T, piece SoundFile) []byte {
+	t.Helper()
+	var h soundHeader
+	data := mediatest.Read(t, piece.Path)
+	n, err := binary.Decode(data, binary.BigEndian, &h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Append(data[int64(n)+h.HeadSize:], h.First, h.End, h.Config, h.Settings)
+}
+
+func TestSoundPieceFailsWithItsStream(t *testing.T) {
+	suite.Slow(t)
+	r, stopped := ffmpegtest.Runner(t), errors.New("the upload has stopped")
+	task := audioTask(t, r, filmWithSound(t, tones, "-c:a ac3"), "mp4", spec.Options{Copy: spec.CopyNever})
+	film := mediatest.Read(t, task.Input)
+	task.Output = filepath.Join(t.TempDir(), "piece")
+	task.Stream = io.NopCloser(io.MultiReader(bytes.NewReader(film[:len(film)/2]), iotest.ErrReader(stopped)))
+	_, err := New(r).Sound(t.Context(), task, plan.SoundPiece{Track: 1}, nil)
+	if left, _ := os.ReadDir(filepath.Dir(task.Output)); !errors.Is(err, stopped) || len(left) > 0 {
+		t.Errorf("got %v and the files %v, want the error of the stream, and no piece", err, left)
+	}
+}
+
+func TestSoundPiecesFromAStreamAreIgnoredIfLaterTimesMatter(t *testing.T) {
+	suite.Slow(t)
+	r := ffmpegtest.Runner(t)
+	late := ffmpegtest.Make(t, "late.mkv", slices.Concat(strings.Fields("-f lavfi -i color=s=32x32:r=5:d=19 -itsoffset 15 -f lavfi -i"), []string{tones},
+		strings.Fields("-c:v libx264 -preset ultrafast -c:a ac3 -max_interleave_delta 0"))...)
+	task := audioTask(t, r, late, "mp4", spec.Options{Copy: spec.CopyNever})
+	wantSameAudio(t, r, task, withStreamedPieces(t, r, task, []int{0, 60, 0}), 0)
 }
 
 // largeFilm returns a film that is larger than what FFmpeg probes, with tracks of all kinds.

@@ -78,3 +78,21 @@ func TestExtractIsReadUnlessTheVideoIsNeeded(t *testing.T) {
 		t.Error("got an extract for closed captions or for a trimmed film")
 	}
 }
+
+func TestSoundFollowsTheUploadUnlessItsReceiverIsWeak(t *testing.T) {
+	p := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), remux(7200, "ac3", "ac3", "ac3"))
+	for _, row := range []struct {
+		receiver int
+		slots    []int
+		want     bool
+	}{{16, []int{16}, true}, {2, []int{2, 4}, true}, {8, []int{8, 64}, true}, {4, []int{4, 16}, false}, {0, nil, false}} {
+		if got := p.SoundFollowsUpload(row.receiver, row.slots); got != row.want {
+			t.Errorf("%+v: got %t", row, got)
+		}
+	}
+	for machines, want := range map[int]int{1: 3, 32: maxFollowers} {
+		if got := p.SoundPieces(0, slices.Repeat([]int{16}, machines), true); len(got) < want || len(got) > maxFollowers {
+			t.Errorf("%d machines: got %d pieces, want %d to %d", machines, len(got), want, maxFollowers)
+		}
+	}
+}

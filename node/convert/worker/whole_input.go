@@ -161,7 +161,7 @@ func (w *Worker) dropUnusedInputs(view *state.View) {
 	var unused []string
 	w.inputs.mu.Lock()
 	for job, in := range w.inputs.byJob {
-		if in.users == 0 && !(in.keep && hasUnfinished(view, job, encodesPart)) && !hasUnfinished(view, job, readsExtract) {
+		if in.users == 0 && !hasUnfinished(view, job, in.serves) {
 			unused = append(unused, in.dir)
 			delete(w.inputs.byJob, job)
 		}
@@ -178,7 +178,10 @@ func encodesPart(k *state.Task) bool {
 	return k.Kind == state.Segment || k.Kind == state.FirstPass || k.Kind == state.Sample
 }
 
-func readsExtract(k *state.Task) bool { return k.Kind == state.AudioPiece || k.Kind == state.Audio }
+// serves reports whether the files are worth keeping for a task. The lock of [wholeInputs] must be held.
+func (in *wholeInput) serves(k *state.Task) bool {
+	return in.keep && encodesPart(k) || k.Kind == state.AudioPiece || k.Kind == state.Audio && in.growing.Load().complete()
+}
 
 func hasUnfinished(view *state.View, job state.JobID, wanted func(*state.Task) bool) bool {
 	for k := range view.TasksOf(job) {
