@@ -13,7 +13,8 @@ import (
 )
 
 // WriteExtract writes a copy of a file that lacks most of the video data. Its audio, subtitles, attachments, chapters,
-// tags and [Timeline] are those of the file. It has no cues, so it must be read from its start.
+// tags and [Timeline] are those of the file, even if an editor has moved its tracks to the end. It has no cues, so it must be
+// read from its start.
 //
 // From the first unusual or damaged element on, the file is copied as it is, so the extract may be as large as the file. The only
 // errors are those of w and f. After the head of the file and the elements that it points to, f is read only forwards.
@@ -97,8 +98,8 @@ func arePlain(parts []segmentPart, first, size int64) bool {
 	for _, p := range slices.SortedFunc(slices.Values(parts), func(a, b segmentPart) int { return cmp.Compare(a.from, b.from) }) {
 		switch kept := slices.Contains(keptParts, p.id); {
 		case p.from < end || p.to > size || !kept && !slices.Contains(droppedParts, p.id),
-			kept && p.id != idTags && seen[p.id],                   // FFmpeg does not follow a seek head to a second one
-			p.from > first && (p.id == idInfo || p.id == idTracks), // [Timeline] needs them first
+			kept && p.id != idTags && seen[p.id], // FFmpeg does not follow a seek head to a second one
+			p.from > first && p.id == idInfo,     // [Timeline] would use another time scale
 			p.id == idTracks && p.to-p.at > maxThinned:
 			return false
 		}

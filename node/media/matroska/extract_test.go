@@ -67,16 +67,24 @@ func TestExtractThinsOnlyTheVideoAfterWhatIsProbed(t *testing.T) {
 	}
 }
 
+func TestExtractPutsMovedTracksFirst(t *testing.T) {
+	clusters := []element{sampleCluster(0, 1000, 100), sampleCluster(1, 1000, 100)}
+	moved := bytes.Replace(sampleFile(sampleTracks, clusters...), sampleTracks.encode(), void(int64(len(sampleTracks.encode()))), 1)
+	if got, want := extractOf(t, moved, 0), extractOf(t, sampleFile(leaf(idVoid, ""), clusters...), 0); !bytes.Equal(got, want) || len(got) > len(moved)/2 {
+		t.Errorf("got %d bytes of %d, want the %d of a file with its tracks at the start", len(got), len(moved), len(want))
+	}
+}
+
 func TestExtractKeepsWhatIsUnusual(t *testing.T) {
 	good := sampleCluster(0, 1000, 100)
 	plain := sampleFile(sampleTags, good, good)
 	for name, file := range map[string][]byte{
-		"no Matroska":           []byte("hello"),
-		"nothing":               nil,
-		"a truncated file":      plain[:len(plain)-500],
-		"joined files":          slices.Concat(plain, plain),
-		"tracks at the end":     sampleFile(sampleTracks, good, good),
-		"a pointer to nonsense": sampleFile(leaf(idSimpleBlock, "x"), good, good),
+		"no Matroska":            []byte("hello"),
+		"nothing":                nil,
+		"a truncated file":       plain[:len(plain)-500],
+		"joined files":           slices.Concat(plain, plain),
+		"more tracks at the end": sampleFile(sampleTracks, good, good),
+		"a pointer to nonsense":  sampleFile(leaf(idSimpleBlock, "x"), good, good),
 	} {
 		if got := extractOf(t, file, 0); !bytes.Equal(got, file) {
 			t.Errorf("%s: got %d bytes, want the %d of the file", name, len(got), len(file))
@@ -156,7 +164,9 @@ func FuzzExtractKeepsTimesAndTags(f *testing.F) {
 		if len(got) > 5*len(data) {
 			t.Errorf("got %d bytes from %d", len(got), len(data))
 		}
-		if got, want := Timeline(readerOf(got), nil), Timeline(readerOf(data), nil); !reflect.DeepEqual(got, want) {
+		moved := false // the file then has no timeline, since its tracks come too late
+		eachPart(readerOf(data), func(p segmentPart) { moved = moved || p.id == idTracks && p.from > FirstCluster(readerOf(data)) })
+		if got, want := Timeline(readerOf(got), nil), Timeline(readerOf(data), nil); !reflect.DeepEqual(got, want) && !(moved && len(want) == 0) {
 			t.Errorf("got the times %+v, want %+v", got, want)
 		}
 		if got, want := readTagLevels(readerOf(got)), readTagLevels(readerOf(data)); !reflect.DeepEqual(got, want) {
