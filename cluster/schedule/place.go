@@ -233,6 +233,7 @@ func (p *planner) rule(k *state.Task) rule {
 	}
 	for _, a := range k.Tries {
 		switch {
+		case a.Cause == state.Moved && a.Reason == state.AwaitedUpload:
 		case a.Cause == state.Moved:
 			r.moved = append(r.moved, a.Node)
 		case !slices.Contains(r.failed, a.Node):

@@ -74,6 +74,9 @@ func (v *View) EarlyJobs(u *Upload) (all []*Job) {
 // WholeInput as [Task].Awaits makes a task wait until the upload is imported.
 const WholeInput = math.MaxInt64
 
+// AwaitedUpload is the reason of an attempt that was handed back until the upload is complete. Its node is not to blame.
+const AwaitedUpload = "it could not be done before the upload was complete"
+
 // lacksBytes reports whether a task must wait for more of an upload. It gets only one attempt without the whole
 // input, since that cannot show what is to blame for a failure.
 func (k *Task) lacksBytes(u *Upload) bool { return k.Awaits > u.Resumable.Stored || len(k.Tries) > 0 }

@@ -129,7 +129,7 @@ func (t *taskRun) refine(ctx context.Context, paths []string, x media.Index, seg
 // handBack ends an attempt that has failed during the upload of its input. It does not count, and the task waits for the
 // whole input.
 func (w *Worker) handBack(ctx context.Context, t *taskRun) {
-	release := state.Release{Task: t.task.ID, Attempt: t.number, Cause: state.Moved, Reason: "it could not be done before the upload was complete"}
+	release := state.Release{Task: t.task.ID, Attempt: t.number, Cause: state.Moved, Reason: state.AwaitedUpload}
 	if err := w.report(ctx, state.ReleaseTasks{Releases: []state.Release{release}, At: w.cfg.Now().UTC()}); err != nil {
 		w.log.InfoContext(ctx, "task's report was not accepted", "task", t.task.ID, "attempt", t.number, "err", err)
 	}
