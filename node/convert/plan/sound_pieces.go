@@ -69,7 +69,7 @@ const (
 	soundShare       = 8   // a piece should take at most 1/soundShare of the mesh's time
 	maxTrackPieces   = 8
 	maxSoundPieces   = 48
-	maxFollowers     = 12   // pieces that run on one machine at once
+	MaxFollowers     = 12   // pieces that run on one machine at once
 	ampleSlots       = 8    // with which a machine encodes the audio of a film about as fast as it arrives
 	maxTracksInPiece = 24   // FFmpeg keeps a file open for each
 	leastGain        = 0.05 // share by which one more piece must shorten all pieces
@@ -97,7 +97,7 @@ func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiec
 	}
 	most := min(maxSoundPieces, all)
 	if following {
-		most = min(maxFollowers, all)
+		most = min(MaxFollowers, all)
 	}
 	most = max(1, min(maxTrackPieces, most/len(sounds)))
 	var pieces []SoundPiece
@@ -117,7 +117,7 @@ func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiec
 // SoundFollowsUpload reports whether the machine that receives a film should encode its audio while it arrives. It has
 // so many slots, and slots are those of all machines. A weak one would delay the others. It is pure.
 func (p Plan) SoundFollowsUpload(receiver int, slots []int) bool {
-	if receiver == 0 || len(p.Tracks.EncodedSounds()) > maxFollowers {
+	if receiver == 0 || len(p.Tracks.EncodedSounds()) > MaxFollowers {
 		return false
 	}
 	return receiver >= ampleSlots || !slices.ContainsFunc(slots, func(n int) bool { return n > 2*receiver })

@@ -90,9 +90,9 @@ func TestSoundFollowsTheUploadUnlessItsReceiverIsWeak(t *testing.T) {
 			t.Errorf("%+v: got %t", row, got)
 		}
 	}
-	for machines, want := range map[int]int{1: 3, 32: maxFollowers} {
-		if got := p.SoundPieces(0, slices.Repeat([]int{16}, machines), true); len(got) < want || len(got) > maxFollowers {
-			t.Errorf("%d machines: got %d pieces, want %d to %d", machines, len(got), want, maxFollowers)
+	for machines, want := range map[int]int{1: 3, 32: MaxFollowers} {
+		if got := p.SoundPieces(0, slices.Repeat([]int{16}, machines), true); len(got) < want || len(got) > MaxFollowers {
+			t.Errorf("%d machines: got %d pieces, want %d to %d", machines, len(got), want, MaxFollowers)
 		}
 	}
 }

@@ -202,18 +202,29 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
 func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = true })
-	if t.upload == nil || !t.task.Kind.PreparesAudio() { // following an upload may take hours
-		leave, err := w.queues.acquire(ctx, t.task)
-		if err != nil {
-			return encode.Report{}, err
-		}
-		defer leave()
+	leave, err := w.acquire(ctx, t)
+	if err != nil {
+		return encode.Report{}, err
 	}
+	defer leave()
 	t.began = time.Now()
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
 	report, err := convert(func(p ffmpeg.Progress) { w.updateStatus(t.attempt, func(r *running) { r.progress = p }) })
 	w.budgets.spend(&t.task, report.CPU, time.Now())
 	return report, err
+}
+
+// acquire waits for a slot. Following an upload may take hours, so such tasks have places of their own, and do not wait for one.
+func (w *Worker) acquire(ctx context.Context, t *taskRun) (leave func(), err error) {
+	if t.upload == nil || !t.task.Kind.PreparesAudio() {
+		return w.queues.acquire(ctx, t.task)
+	}
+	select {
+	case w.followers <- struct{}{}:
+		return func() { <-w.followers }, nil
+	default:
+		return nil, errAwaitsUpload
+	}
 }
 
 // store stores the file at path on enough nodes.

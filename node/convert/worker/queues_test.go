@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"malla/cluster/state"
+	"malla/node/convert/plan"
 )
 
 func TestQueueLaneIsFair(t *testing.T) {
@@ -90,4 +91,25 @@ func TestQueueHasNoHoleAfterACancel(t *testing.T) {
 		}
 		again()
 	})
+}
+
+func TestQueuesLimitTheTasksThatFollowUploadsApart(t *testing.T) {
+	w := New(Config{Slots: 1})
+	piece := &taskRun{task: state.Task{Kind: state.AudioPiece, Cost: 1000}, upload: &state.Upload{}}
+	var leave func()
+	for i := range plan.MaxFollowers {
+		var err error
+		if leave, err = w.acquire(t.Context(), piece); err != nil {
+			t.Fatalf("piece %d: %v", i, err)
+		}
+	}
+	if _, err := w.acquire(t.Context(), piece); err != errAwaitsUpload {
+		t.Errorf("got %v for one more, want %v", err, errAwaitsUpload)
+	}
+	leave()
+	for _, next := range []*taskRun{piece, {task: state.Task{Kind: state.Segment}, upload: piece.upload}} {
+		if _, err := w.acquire(t.Context(), next); err != nil {
+			t.Errorf("%s: got %v, want a place", next.task.Kind, err)
+		}
+	}
 }

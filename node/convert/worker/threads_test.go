@@ -46,7 +46,8 @@ func TestThreadsUseIdleSlotsForAFilmThatArrivesSlowly(t *testing.T) {
 		m := newMesh(t)
 		for i := range row.assigned + row.waiting {
 			id := fmt.Sprint(i)
-			m.must(state.AddJob{ID: state.JobID(id), Owner: "u1", Media: "m1", Format: "mkv", Tasks: []state.NewTask{{ID: state.TaskID(id), Kind: state.Segment}}})
+			m.must(state.AddJob{ID: state.JobID(id), Owner: "u1", Media: "m1", Format: "mkv",
+				Tasks: []state.NewTask{{ID: state.TaskID(id), Kind: state.Segment}}})
 			if i < row.assigned {
 				m.give(id)
 			}

@@ -145,6 +145,8 @@ type Worker struct {
 	queues  taskQueues
 	budgets cpuBudgets
 
+	followers chan struct{} // holds a value for each converter that follows an upload
+
 	inputs wholeInputs
 
 	mu      sync.Mutex           // guards the field below
@@ -155,7 +157,7 @@ type Worker struct {
 // New returns a Worker that does nothing until Run is called.
 func New(cfg Config) *Worker {
 	return &Worker{cfg: cfg, log: cfg.Logger, queues: newTaskQueues(cfg.Slots), running: map[attempt]*running{},
-		inputs: wholeInputs{byJob: map[state.JobID]*wholeInput{}}}
+		followers: make(chan struct{}, max(plan.MaxFollowers, cfg.Slots)), inputs: wholeInputs{byJob: map[state.JobID]*wholeInput{}}}
 }
 
 // Run runs the tasks assigned to this node until ctx ends, and returns once every attempt has
