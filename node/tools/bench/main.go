@@ -117,7 +117,7 @@ var parts = []part{
 	{
 		"film",
 		"malla transcode of a large film: without a mesh beside ffmpeg, and on 1 to 32 nodes beside the limit of line and processors " +
-			"(half an hour; needs Linux, 15 GB of disk, and root and tc for the cases 3, 8, 32 and simulated)",
+			"(over an hour; needs Linux, 15 GB of disk, and root and tc for the cases 3, 8, 32 and simulated)",
 		true, 3 * time.Hour, filmPart,
 	},
 }
