@@ -116,10 +116,31 @@ func Pause(root int) {
 		for _, m := range Family(root) {
 			if !halted[m.pid] {
 				PauseAll([]Member{m})
+				m.awaitHalt()
 				halted[m.pid], fresh = true, true
 			}
 		}
 	}
+}
+
+// awaitHalt waits until a process has acted on SIGSTOP. On a busy machine, its threads run on until one of them gets to that.
+func (m Member) awaitHalt() {
+	const patience = 5 * time.Second
+	for began := time.Now(); m.runs() && time.Since(began) < patience; {
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// runs reports whether a thread of the process runs or may be woken. It is false outside Linux.
+func (m Member) runs() bool {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", m.pid))
+	for _, path := range threads {
+		text, _ := os.ReadFile(path) // it may have ended
+		if state := text[bytes.LastIndexByte(text, ')')+1:]; bytes.HasPrefix(state, []byte(" R")) || bytes.HasPrefix(state, []byte(" S")) {
+			return true
+		}
+	}
+	return false
 }
 
 // Resume lets them go on.

@@ -1,6 +1,11 @@
 package process
 
 import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
 	"testing"
 	"time"
 )
@@ -15,5 +20,25 @@ func TestParseStat(t *testing.T) {
 		if _, err := parseStat([]byte(text)); err == nil {
 			t.Errorf("%q was read", text)
 		}
+	}
+}
+
+func TestPauseReturnsOnlyWhenTheProcessHasStopped(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("there is no /proc")
+	}
+	busy := exec.CommandContext(t.Context(), "nice", "-n", "19", "sh", "-c", "while :; do :; done")
+	if err := busy.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer busy.Wait()
+	defer busy.Process.Kill()
+	for i := range 20 {
+		Pause(busy.Process.Pid)
+		if status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", busy.Process.Pid)); !bytes.Contains(status, []byte("State:\tT")) &&
+			!bytes.Contains(status, []byte("State:\tD")) {
+			t.Fatalf("pause %d: got %.60q, %v, want a stopped process", i, status, err)
+		}
+		Resume(busy.Process.Pid)
 	}
 }
