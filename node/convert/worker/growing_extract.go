@@ -45,13 +45,8 @@ func (w *Worker) startExtract(ctx context.Context, t *taskRun, path string) (*gr
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	release, err := w.cfg.Blobs.Reserve(t.plan.ExtractBytes())
-	if err != nil {
-		return nil, err
-	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		release()
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -59,9 +54,8 @@ func (w *Worker) startExtract(ctx context.Context, t *taskRun, path string) (*gr
 	src := w.cfg.Arriving.Open(ctx, t.upload, t.upload.Early.Tail, state.WholeInput)
 	go func() {
 		defer close(x.done)
-		defer release()
 		defer src.Close()
-		err := errors.Join(extractTo(growth{f, x}, &inputReader{ctx, src, func(int) {}}, src.Size()), f.Close())
+		err := errors.Join(extractTo(growth{f, x, w.cfg.Blobs.Reserve}, &inputReader{ctx, src, func(int) {}}, src.Size()), f.Close())
 		if err == nil {
 			err = io.EOF
 		} else if errors.Is(err, io.EOF) {
@@ -72,13 +66,20 @@ func (w *Worker) startExtract(ctx context.Context, t *taskRun, path string) (*gr
 	return x, nil
 }
 
-// A growth writes to the file of an extract.
+// A growth writes to the file of an extract. It reserves only what it writes: a generous estimate would take
+// gigabytes from the upload.
 type growth struct {
-	file *os.File
-	of   *growingExtract
+	file    *os.File
+	of      *growingExtract
+	reserve func(n int64) (release func(), err error)
 }
 
 func (g growth) Write(p []byte) (int, error) {
+	release, err := g.reserve(int64(len(p)))
+	if err != nil {
+		return 0, err
+	}
+	defer release()
 	n, err := g.file.Write(p)
 	g.of.grow(n, nil)
 	return n, err

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 	"testing/synctest"
+
+	"malla/blobs"
 )
 
 func TestGrowingExtractEndsOnlyWhenItsWriterSaysSo(t *testing.T) {
@@ -26,7 +28,7 @@ func TestGrowingExtractEndsOnlyWhenItsWriterSaysSo(t *testing.T) {
 			defer r.Close()
 			go func() {
 				for _, part := range []string{"one ", "two"} {
-					io.WriteString(growth{file, x}, part)
+					io.WriteString(growth{file, x, new(mesh).Reserve}, part)
 					synctest.Wait()
 				}
 				x.grow(0, end)
@@ -35,5 +37,27 @@ func TestGrowingExtractEndsOnlyWhenItsWriterSaysSo(t *testing.T) {
 				t.Errorf("got %q, %v, want both parts, and %v", got, err, want)
 			}
 		})
+	}
+}
+
+func TestGrowingExtractReservesOnlyWhatItWrites(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "growing"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	x, free := &growingExtract{grown: make(chan struct{})}, int64(5)
+	g := growth{file, x, func(n int64) (func(), error) {
+		if n > free {
+			return nil, blobs.ErrFull
+		}
+		free -= n
+		return func() { free += n }, nil
+	}}
+	if _, err := io.WriteString(g, "fits"); err != nil || free != 5 {
+		t.Errorf("got %v and %d free bytes, want a write that keeps no reservation", err, free)
+	}
+	if _, err := io.WriteString(g, "too long"); !errors.Is(err, blobs.ErrFull) || x.size != 4 {
+		t.Errorf("got %v and %d bytes, want %v and nothing more written", err, x.size, blobs.ErrFull)
 	}
 }
