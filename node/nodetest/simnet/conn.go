@@ -19,6 +19,7 @@ type pipe struct {
 	changed sync.Cond  // signalled after each change
 	data    bytes.Buffer
 	broken  bool // the connection was reset
+	silent  bool // nothing arrives for now
 	reader  pipeEnd
 	writer  pipeEnd
 }
@@ -76,6 +77,7 @@ func (p *pipe) read(b []byte) (int, error) {
 			return 0, err
 		case p.broken:
 			return 0, opError("read", syscall.ECONNRESET)
+		case p.silent:
 		case p.data.Len() > 0 || len(b) == 0:
 			p.changed.Broadcast()
 			return p.data.Read(b)
@@ -93,7 +95,7 @@ func (p *pipe) write(b []byte) (n int, err error) {
 		if err := p.writer.err("write"); err != nil {
 			return n, err
 		}
-		if p.broken || p.reader.closed {
+		if p.broken || p.reader.closed && !p.silent {
 			return n, opError("write", syscall.EPIPE)
 		}
 		if room := min(window-p.data.Len(), len(b)-n); room > 0 {
@@ -112,7 +114,8 @@ func (p *pipe) write(b []byte) (n int, err error) {
 type conn struct {
 	in, out       *pipe
 	local, remote net.Addr
-	onClose       func() // may be nil
+	onClose       func()      // may be nil
+	giveUp        *time.Timer // runs while the connection is silent; guarded by the network's lock
 }
 
 // newConns returns both ends of a connection between two addresses.
@@ -141,6 +144,22 @@ func (c *conn) Close() error {
 		c.onClose()
 	}
 	return nil
+}
+
+// setSilent holds back everything in both directions, or ends that.
+func (c *conn) setSilent(silent bool) {
+	switch {
+	case silent == (c.giveUp != nil):
+		return
+	case silent:
+		c.giveUp = time.AfterFunc(silenceLimit, c.reset)
+	default:
+		c.giveUp.Stop()
+		c.giveUp = nil
+	}
+	for _, p := range []*pipe{c.in, c.out} {
+		p.change(func() { p.silent = silent })
+	}
 }
 
 // reset makes both ends fail, and discards what they have not read.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"net"
+	"net/netip"
 	"syscall"
 	"time"
 )
@@ -11,7 +12,7 @@ import (
 // A packetConn is a UDP socket. It implements [net.PacketConn], without deadlines.
 type packetConn struct {
 	host   Host
-	port   int
+	port   endpoint
 	inbox  chan packet
 	closed chan struct{}
 }
@@ -25,7 +26,7 @@ type packet struct {
 func (h Host) ListenPacket(addr string) (net.PacketConn, error) {
 	h.net.mu.Lock()
 	defer h.net.mu.Unlock()
-	port, err := h.net.claim(addr)
+	port, err := h.net.claim(h.name, addr)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +39,7 @@ func (h Host) ListenPacket(addr string) (net.PacketConn, error) {
 }
 
 func (c *packetConn) LocalAddr() net.Addr {
-	return &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.port}
+	return &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.port.port}
 }
 
 func (c *packetConn) ReadFrom(b []byte) (int, net.Addr, error) {
@@ -52,7 +53,7 @@ func (c *packetConn) ReadFrom(b []byte) (int, net.Addr, error) {
 
 // WriteTo drops the packet without an error if it cannot be delivered.
 func (c *packetConn) WriteTo(b []byte, addr net.Addr) (int, error) {
-	port, err := portOf(addr.String())
+	target, err := parseTarget(addr.String())
 	if err != nil {
 		return 0, err
 	}
@@ -62,8 +63,17 @@ func (c *packetConn) WriteTo(b []byte, addr net.Addr) (int, error) {
 	if n.inboxes[c.port] != c {
 		return 0, &net.OpError{Op: "write", Net: "udp", Err: net.ErrClosed}
 	}
-	if to := n.inboxes[port]; to != nil && !n.cut[route{c.host.name, to.host.name}] && len(to.inbox) < cap(to.inbox) {
-		to.inbox <- packet{bytes.Clone(b), c.LocalAddr()}
+	source, routed := n.source(c.host.name, target.Addr())
+	if !routed {
+		return 0, opError("write", syscall.ENETUNREACH)
+	}
+	machine, found := n.owner(c.host.name, target.Addr())
+	to := n.inboxes[endpoint{machine, int(target.Port())}]
+	if !found || to == nil || len(to.inbox) == cap(to.inbox) {
+		return len(b), nil
+	}
+	if way := (route{c.host.name, to.host.name}); !n.cut[way] && !n.isBlocked(way, to.port.port) {
+		to.inbox <- packet{bytes.Clone(b), net.UDPAddrFromAddrPort(netip.AddrPortFrom(source, uint16(c.port.port)))}
 	}
 	return len(b), nil
 }

@@ -8,28 +8,35 @@
 package simnet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"strconv"
 	"sync"
 	"syscall"
 )
 
-// A Network connects hosts. They share the address 127.0.0.1 and one range of ports. Data arrives
-// at once, unless the route is cut. Its methods are safe for concurrent use.
+// A Network connects hosts. They share the address 127.0.0.1 and one range of ports, unless they
+// were given addresses. Data arrives at once, unless the route is cut. Its methods are safe for concurrent use.
 type Network struct {
 	client *http.Client
 
 	mu        sync.Mutex // guards the fields below
 	lastPort  int
 	dials     int
-	listeners map[int]*listener   // TCP port -> its listener
-	inboxes   map[int]*packetConn // UDP port -> its socket
-	dialed    map[*conn]route     // open connections
+	listeners map[endpoint]*listener   // TCP port -> its listener
+	inboxes   map[endpoint]*packetConn // UDP port -> its socket
+	dialed    map[*conn]path           // open connections
 	cut       map[route]bool
+
+	machines   map[string][]netip.Prefix // host -> its addresses; see [Network.SetAddresses]
+	blocks     []block
+	listenings map[*listening]bool
+	changed    chan struct{} // closed when addresses or blocks change
 }
 
 // firstClientPort begins the upper half of the ports, from which connections are opened.
@@ -41,7 +48,8 @@ type route struct{ from, to string }
 // New returns a network without listeners.
 func New() *Network {
 	n := &Network{
-		lastPort: 1000, listeners: map[int]*listener{}, inboxes: map[int]*packetConn{}, dialed: map[*conn]route{}, cut: map[route]bool{},
+		lastPort: 1000, listeners: map[endpoint]*listener{}, inboxes: map[endpoint]*packetConn{}, dialed: map[*conn]path{}, cut: map[route]bool{},
+		machines: map[string][]netip.Prefix{}, listenings: map[*listening]bool{}, changed: make(chan struct{}),
 	}
 	n.client = &http.Client{Transport: &http.Transport{
 		DialContext:         func(ctx context.Context, _, addr string) (net.Conn, error) { return n.Host("client").Dial(ctx, addr) },
@@ -57,29 +65,31 @@ func (n *Network) Cut(from, to string) {
 	defer n.mu.Unlock()
 	n.cut[route{from, to}] = true
 	for c, r := range n.dialed {
-		if n.cut[r] {
+		if n.cut[r.route] {
 			c.reset()
 			delete(n.dialed, c)
 		}
 	}
 }
 
-// Heal undoes all cuts.
+// Heal undoes all cuts and blocks.
 func (n *Network) Heal() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	clear(n.cut)
+	n.blocks = nil
+	n.updateConns()
 }
 
 // claim returns the port of addr, or an unused one for port 0. n.mu must be held.
-func (n *Network) claim(addr string) (int, error) {
+func (n *Network) claim(host, addr string) (endpoint, error) {
 	port, err := portOf(addr)
 	for err == nil && port == 0 {
-		if n.lastPort++; n.listeners[n.lastPort] == nil && n.inboxes[n.lastPort] == nil {
+		if n.lastPort++; n.listeners[n.endpointOf(host, n.lastPort)] == nil && n.inboxes[n.endpointOf(host, n.lastPort)] == nil {
 			port = n.lastPort
 		}
 	}
-	return port, err
+	return n.endpointOf(host, port), err
 }
 
 func portOf(addr string) (int, error) {
@@ -114,7 +124,7 @@ func (n *Network) Host(name string) Host { return Host{n, name} }
 func (h Host) Listen(addr string) (net.Listener, error) {
 	h.net.mu.Lock()
 	defer h.net.mu.Unlock()
-	port, err := h.net.claim(addr)
+	port, err := h.net.claim(h.name, addr)
 	if err != nil {
 		return nil, err
 	}
@@ -126,28 +136,58 @@ func (h Host) Listen(addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// Dial opens a connection. It fails at once if nobody listens or the route is cut.
+// Dial opens a connection. It fails at once if nobody listens or the route is cut, and waits while
+// no machine has the address or it is blocked.
 func (h Host) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	target, err := parseTarget(addr)
+	for err == nil && ctx.Err() == nil {
+		c, again, err := h.connect(target)
+		if again == nil {
+			return c, err
+		}
+		select {
+		case <-again:
+		case <-ctx.Done():
+		}
+	}
+	return nil, &net.OpError{Op: "dial", Net: "tcp", Err: cmp.Or(err, ctx.Err())}
+}
+
+// parseTarget reads an address. Every name means loopback.
+func parseTarget(addr string) (netip.AddrPort, error) {
+	if at, err := netip.ParseAddrPort(addr); err == nil {
+		return netip.AddrPortFrom(at.Addr().Unmap(), at.Port()), nil
+	}
 	port, err := portOf(addr)
-	if err == nil {
-		err = ctx.Err()
-	}
-	if err != nil {
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
-	}
+	return netip.AddrPortFrom(loopback, uint16(port)), err
+}
+
+// connect makes one attempt. If nothing answers, it returns a channel that is closed when another may do better.
+func (h Host) connect(target netip.AddrPort) (c net.Conn, again <-chan struct{}, err error) {
 	n := h.net
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	l := n.listeners[port]
-	if l == nil || len(l.backlog) == cap(l.backlog) {
-		return nil, opError("dial", syscall.ECONNREFUSED)
+	source, routed := n.source(h.name, target.Addr())
+	if !routed {
+		return nil, nil, opError("dial", syscall.ENETUNREACH)
 	}
-	way := route{h.name, l.host.name}
-	if n.cut[way] {
-		return nil, opError("dial", syscall.EHOSTUNREACH)
+	machine, found := n.owner(h.name, target.Addr())
+	if !found || n.isBlocked(route{h.name, machine}, int(target.Port())) {
+		return nil, n.changed, nil
+	}
+	l := n.listeners[endpoint{machine, int(target.Port())}]
+	if l == nil || len(l.backlog) == cap(l.backlog) {
+		return nil, nil, opError("dial", syscall.ECONNREFUSED)
+	}
+	if machine == "" {
+		target = netip.AddrPortFrom(loopback, target.Port())
+	}
+	way := path{route{h.name, l.host.name}, source, target}
+	if n.cut[way.route] {
+		return nil, nil, opError("dial", syscall.EHOSTUNREACH)
 	}
 	n.dials++
-	near, far := newConns(tcpAddr(firstClientPort+n.dials%firstClientPort), tcpAddr(port))
+	near, far := newConns(net.TCPAddrFromAddrPort(netip.AddrPortFrom(source, uint16(firstClientPort+n.dials%firstClientPort))), net.TCPAddrFromAddrPort(target))
 	near.onClose = func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -155,18 +195,18 @@ func (h Host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	}
 	n.dialed[near] = way
 	l.backlog <- far
-	return near, nil
+	return near, nil, nil
 }
 
 // A listener implements [net.Listener].
 type listener struct {
 	host    Host
-	port    int
+	port    endpoint
 	backlog chan *conn
 	closed  chan struct{}
 }
 
-func (l *listener) Addr() net.Addr { return tcpAddr(l.port) }
+func (l *listener) Addr() net.Addr { return tcpAddr(l.port.port) }
 
 func (l *listener) Accept() (net.Conn, error) {
 	select {
