@@ -15,7 +15,11 @@ const (
 	Present                  // it responds, or is merely slow
 	Paused                   // it must stop its tasks
 	Silent                   // it does not respond, but may be merely slow: the grace period runs, but it keeps its tasks
+	CutOff                   // it gossips, but does not follow the log or cannot be reached
 )
+
+// cutOffGrace is how long a node that is cut off keeps its tasks. It is longer than a disk may stall.
+const cutOffGrace = 15 * time.Second
 
 // An OfflineTracker tracks how long nodes have been gone. The zero value is ready to use.
 type OfflineTracker struct {
@@ -43,12 +47,16 @@ func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, gr
 			at = now
 		}
 		since[k.Node] = at
-		if now.Sub(at) >= grace && nodes[k.Node] != Silent {
+		wait, reason := grace, "the node that ran it is gone"
+		if nodes[k.Node] == CutOff {
+			wait, reason = grace+cutOffGrace, "its node could not be reached"
+		}
+		if now.Sub(at) >= wait && nodes[k.Node] != Silent {
 			lost = append(lost, state.Release{
 				Task:    k.ID,
 				Attempt: k.Attempt,
 				Cause:   state.Lost,
-				Reason:  "the node that ran it is gone",
+				Reason:  reason,
 				Forgive: v.Level() >= state.ForgiveLevel,
 			})
 		}

@@ -16,6 +16,7 @@ func TestLost(t *testing.T) {
 	}{
 		{"the node is there", func(int) Presence { return Present }, "map[]"},
 		{"the node is gone", func(int) Presence { return Gone }, "map[10:lost]"},
+		{"the node is cut off", func(int) Presence { return CutOff }, "map[25:lost]"},
 		{"the node is paused", func(int) Presence { return Paused }, "map[0:moved]"},
 		{"the node is silent until it is declared dead", func(s int) Presence {
 			if s < 12 {

@@ -49,7 +49,9 @@ func (w *StallDetector) Stalled(v *state.View, heard Reports, after time.Duratio
 		s.update(heard, k, now)
 		next[k.ID] = s
 		if now.Sub(s.moved) >= after {
-			stalled = append(stalled, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Stalled, Reason: s.reason(after, now)})
+			stalled = append(stalled, state.Release{
+				Task: k.ID, Attempt: k.Attempt, Cause: state.Stalled, Reason: s.reason(after, now), Blame: v.Level() >= state.FilmLevel,
+			})
 		}
 	}
 	w.tasks = next

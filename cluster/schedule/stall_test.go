@@ -104,3 +104,20 @@ func TestStallTimeIsPerAttempt(t *testing.T) {
 		t.Errorf("got %v, want length 1 and r[0].Attempt 3", r)
 	}
 }
+
+func TestStallsCountAgainstTheNode(t *testing.T) {
+	m := newMesh(t)
+	m.do(state.RegisterNode{ID: "n1", Name: "n1", Level: state.Level, At: now})
+	m.do(state.RaiseLevel{To: state.FilmLevel})
+	m.long("ana", "t")
+	m.assign(now, "t", "n1")
+	var w StallDetector
+	var releases []state.Release
+	for s := 0; releases == nil; s++ {
+		releases = w.Stalled(m.s.View(), nil, stallAfter, now.Add(time.Duration(s)*time.Second))
+	}
+	m.do(state.ReleaseTasks{Releases: releases, At: now.Add(stallAfter)})
+	if n, _ := m.s.View().Node("n1"); n.Suspicions != 1 || n.Failed != 1 {
+		t.Errorf("got %d failures in a row and %d in all, want 1 and 1", n.Suspicions, n.Failed)
+	}
+}

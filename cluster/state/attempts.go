@@ -71,6 +71,7 @@ type Release struct {
 	Cause   Cause  `json:"cause,omitempty"` // empty means Lost
 	Reason  string `json:"reason"`
 	Forgive bool   `json:"forgive,omitempty"` // Lost, but perhaps not because of the file: see [MaxForgiven]; since ForgiveLevel
+	Blame   bool   `json:"blame,omitempty"`   // it counts as a failure of the node; since [FilmLevel]
 }
 
 // ForgiveLevel is the first format level at which node crashes can be forgiven instead of being
@@ -78,6 +79,9 @@ type Release struct {
 const ForgiveLevel = 7
 
 func (c ReleaseTasks) level() int {
+	if slices.ContainsFunc(c.Releases, func(r Release) bool { return r.Blame }) {
+		return FilmLevel
+	}
 	if slices.ContainsFunc(c.Releases, func(r Release) bool { return r.Forgive }) {
 		return ForgiveLevel
 	}
@@ -93,6 +97,10 @@ func (c ReleaseTasks) apply(t *tx) (string, error) {
 		cause := r.Cause
 		if cause == "" {
 			cause = Lost
+		}
+		if r.Blame {
+			t.updateNode(k.Node, func(n *Node) { n.Failed++ })
+			t.recordFailure(k, c.At)
 		}
 		notBefore := c.At
 		if r.Forgive {
