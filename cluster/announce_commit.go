@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -28,10 +29,11 @@ type announcer struct {
 // A follower is the announcer's state for one follower.
 type follower struct {
 	address    raft.ServerAddress
-	lastIndex  uint64 // last index that it accepted in the announcer's term
-	sentCommit uint64 // highest commit index sent to it
-	sending    uint64 // last index on its way to a distant follower, if no commit was sent after it
-	busy       bool   // a send is in progress
+	lastIndex  uint64    // last index that it accepted in the announcer's term
+	sentCommit uint64    // highest commit index sent to it
+	sending    uint64    // last index on its way to a distant follower, if no commit was sent after it
+	answered   time.Time // when it last accepted a request
+	busy       bool      // a send is in progress
 }
 
 func newAnnouncer(send func(raft.ServerID, raft.ServerAddress, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse) error) *announcer {
@@ -54,7 +56,7 @@ func (a *announcer) recordAppend(id raft.ServerID, address raft.ServerAddress, r
 		f = &follower{}
 		a.followers[id] = f
 	}
-	f.address = address
+	f.address, f.answered = address, time.Now()
 	f.sentCommit = max(f.sentCommit, req.LeaderCommitIndex)
 	if n := len(req.Entries); n > 0 {
 		f.lastIndex = max(f.lastIndex, req.Entries[n-1].Index)

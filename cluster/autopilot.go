@@ -52,7 +52,8 @@ func (c *voterManager) runAutopilot(ctx context.Context) {
 	c.gossip.clockOff.Store(false) // the leader's clock is the reference
 	c.clock.behind.Store(0)
 	c.clock.trusted.Store(false) // until the other nodes have reported theirs
-	v := &autopilotDelegate{c: c, ctx: ctx, responses: map[raft.ServerID]pollResponse{}}
+	v := &autopilotDelegate{c: c, ctx: ctx, responses: map[raft.ServerID]pollResponse{}, polledAt: map[state.NodeID]time.Time{}}
+	defer v.slowPolls.Wait()
 	defer context.AfterFunc(ctx, v.endIdle)()
 	newPilot := func() *autopilot.Autopilot {
 		return autopilot.New(autopilotRaft{c.raft.raft(), c}, v,
@@ -70,10 +71,12 @@ type autopilotDelegate struct {
 	c   *voterManager
 	ctx context.Context // ends with this node's leadership
 
+	slowPolls sync.WaitGroup
+
 	mu        sync.Mutex // guards the fields below
 	responses map[raft.ServerID]pollResponse
-	polledAt  time.Time // when the nodes were last polled
-	sent      uint64    // sequence number of Raft's requests at the last poll
+	polledAt  map[state.NodeID]time.Time
+	sent      uint64 // sequence number of Raft's requests at the last poll
 	idle      idleState
 	healthy   bool // all nodes were healthy at the last check
 }
@@ -93,13 +96,9 @@ var (
 // must not shrink the quorum. How long a node must be healthy before it votes is up to
 // [voterPolicy].
 func (v *autopilotDelegate) AutopilotConfig() *autopilot.Config {
-	contact := 2*v.c.cfg.Timing.Raft + v.pollInterval()
-	if v.c.gossip.distant.Load() {
-		contact = 4 * v.c.electionTimeout() // however the poll interval changes
-	}
 	return &autopilot.Config{
 		CleanupDeadServers:   false,
-		LastContactThreshold: contact,
+		LastContactThreshold: 2*v.c.cfg.Timing.Raft + v.pollInterval(),
 		MaxTrailingLogs:      maxTrailing,
 	}
 }
@@ -124,25 +123,16 @@ func (v *autopilotDelegate) KnownServers() map[raft.ServerID]*autopilot.Server {
 // respond in time, its last response is reused and ages, so a busy node does not become unhealthy
 // at once.
 func (v *autopilotDelegate) FetchServerStats(ctx context.Context, servers map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
-	if v.c.gossip.distant.Load() { // autopilot's own deadline is shorter than some round trips
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(v.ctx, v.c.electionTimeout()/2)
-		defer cancel()
-	}
 	var wg sync.WaitGroup
-	for node := range v.nodesToPoll(servers) {
-		id := raft.ServerID(node)
-		wg.Go(func() {
-			s, err := v.c.logStatusOf(ctx, state.NodeID(id))
-			if err != nil {
-				return
-			}
-			v.mu.Lock()
-			defer v.mu.Unlock()
-			v.responses[id] = pollResponse{s, time.Now()}
-			if s.Clock != 0 {
-				v.c.clockReadings.Store(node, clockReading{time.Unix(0, s.Clock), time.Now()})
-			}
+	for id, slow := range v.nodesToPoll(servers) {
+		if !slow {
+			wg.Go(func() { v.poll(ctx, id) })
+			continue
+		}
+		v.slowPolls.Go(func() { // autopilot's own deadline is shorter than some round trips; the next check uses the response
+			ctx, cancel := context.WithTimeout(v.ctx, v.c.cfg.Timing.distantTimeout()/2)
+			defer cancel()
+			v.poll(ctx, id)
 		})
 	}
 	wg.Wait()
@@ -152,11 +142,29 @@ func (v *autopilotDelegate) FetchServerStats(ctx context.Context, servers map[ra
 	for id := range servers {
 		stats := &autopilot.ServerStats{LastContact: -1} // never responded
 		if h, ok := v.responses[id]; ok {
-			stats = &autopilot.ServerStats{LastContact: h.Contact + time.Since(h.at), LastTerm: h.Term, LastIndex: h.Index}
+			accepted, _ := v.c.raft.announcer.progress(h.Term, state.NodeID(id))
+			stats = &autopilot.ServerStats{LastContact: h.Contact + time.Since(h.at), LastTerm: h.Term, LastIndex: max(h.Index, accepted)}
+			if v.isSlow(state.NodeID(id)) { // autopilot has one threshold for all nodes
+				stats.LastContact = max(0, stats.LastContact-4*v.c.cfg.Timing.distantTimeout())
+			}
 		}
 		all[id] = stats
 	}
 	return all
+}
+
+// poll asks a node for its log status, and records the response.
+func (v *autopilotDelegate) poll(ctx context.Context, id state.NodeID) {
+	s, err := v.c.logStatusOf(ctx, id)
+	if err != nil {
+		return
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.responses[raft.ServerID(id)] = pollResponse{s, time.Now()}
+	if s.Clock != 0 {
+		v.c.clockReadings.Store(id, clockReading{time.Unix(0, s.Clock), time.Now()})
+	}
 }
 
 // CalculatePromotionsAndDemotions applies the voter policy. It never proposes a new leader: only a

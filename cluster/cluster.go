@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"golang.org/x/time/rate"
 
 	"malla/cluster/raftlog"
 	"malla/cluster/state"
@@ -74,6 +75,8 @@ type Config struct {
 	CheckLog func(dir string) (aside []string, err error)
 	// Sockets opens the gossip port and its connections; nil: the system's. The link has its own.
 	Sockets transport.Sockets
+	// LocalNetwork is where nodes that have lost each other look; nil: they do not.
+	LocalNetwork LocalNetwork
 	// FixedLoad replaces the measured use of the CPUs, the memory and the network, so that a test
 	// does not depend on what else its machine does; nil: measure.
 	FixedLoad *Load
@@ -171,7 +174,7 @@ func New(cfg Config) (*Cluster, error) {
 	if err := CheckVoters(cfg.Voters); err != nil {
 		return nil, fmt.Errorf("voters: %w", err)
 	}
-	s := &localNode{cfg: cfg, log: cfg.Logger, fatal: make(chan error, 1)}
+	s := &localNode{cfg: cfg, log: cfg.Logger, fatal: make(chan error, 1), dialBackWarnings: rate.Sometimes{Interval: time.Minute}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if err := s.open(); err != nil {
 		return nil, err
@@ -203,6 +206,9 @@ func (c *Cluster) Start() error {
 	c.loops.Go(func() { c.sendProposals(c.ctx) })
 	c.loops.Go(func() { c.rotation.run(c.ctx) })
 	c.loops.Go(func() { c.followDistance(c.ctx) })
+	c.loops.Go(func() { c.watchAddress(c.ctx) })
+	c.loops.Go(func() { c.checkRoutes(c.ctx) })
+	c.loops.Go(func() { c.discover(c.ctx) })
 	if !waits {
 		c.startRaftLoops()
 		return nil

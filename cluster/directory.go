@@ -20,7 +20,7 @@ func (d directory) address(id string) (string, bool) {
 		return d.gossip.table.duplicate() // a node dials its own ID only to reach a duplicate
 	}
 	if p, ok := d.gossip.table.get(node); ok {
-		return p.peerAddr(), true
+		return hostPort(p.host(), p.meta.peerPort), true
 	}
 	if k, ok := d.gossip.known.get(node); ok {
 		return k.Peer, true

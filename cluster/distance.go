@@ -10,8 +10,9 @@ import (
 	"malla/cluster/state"
 )
 
-// A node measures the round trip to every other node. While one of them is distant, it uses longer
-// timeouts and sends fewer messages; see [Auto].
+// A node measures the round trip to every other node. While one of them is distant, its gossip uses longer
+// timeouts and sends fewer messages; see [Auto]. It waits longer for its leader only if a voter is
+// distant, because no other node can lead.
 
 const (
 	// A node is distant from this round trip on. Nodes in one zone, or without zones, get more
@@ -72,20 +73,26 @@ func (g *gossip) recordRoundTrip(id state.NodeID, took time.Duration) {
 			limit = distantZone
 		}
 		p.connection.recordRoundTrip(took, limit)
+		p.route.ackAt = time.Now()
 	})
 }
 
-// hasDistantPeer reports whether a node is distant. One that went offline still counts for a while,
-// because it is expected back.
-func (t *peerTable) hasDistantPeer() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, p := range t.peers {
-		if p.connection.Distant && (p.state == Alive || time.Since(p.since) < forgetAfter) {
-			return true
-		}
+// hasDistantPeers reports whether any node is distant, and whether a voter is. One that went offline
+// still counts for a while, because it is expected back.
+func (s *localNode) hasDistantPeers() (node, voter bool) {
+	far := s.gossip.table.matching(func(p *peer) bool {
+		return p.connection.Distant && (p.state == Alive || time.Since(p.since) < forgetAfter)
+	})
+	if len(far) == 0 {
+		return false, false
 	}
-	return false
+	roles := s.raft.roles()
+	return true, len(roles) == 0 || slices.ContainsFunc(far, func(p peer) bool { return roles[p.meta.id] == Voter })
+}
+
+// isSlow reports whether this node allows another one the time of a distant node.
+func (s *localNode) isSlow(p peer) bool {
+	return s.patient.Load() || p.connection.Distant || p.meta.patient
 }
 
 // followDistance switches between the timing for one site and for distant nodes, until ctx ends.
@@ -98,15 +105,18 @@ func (s *localNode) followDistance(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		distant := s.gossip.table.hasDistantPeer()
-		if s.gossip.distant.Swap(distant) == distant {
+		distant, patient := s.hasDistantPeers()
+		if s.patient.Swap(patient) != patient {
+			s.tuneRaft() // before the leader learns that it may send fewer heartbeats
+			s.gossip.updateMeta(func(m *meta) { m.patient = patient })
+		} else if s.gossip.distant.Load() == distant {
 			continue
 		}
-		s.tuneRaft() // before the leader learns that it may send fewer heartbeats
-		s.gossip.updateMeta(func(m *meta) { m.patient = distant })
-		if err := s.gossip.restart(); err != nil {
-			s.fail(err)
-			return
+		if s.gossip.distant.Swap(distant) != distant {
+			if err := s.gossip.restart(func() {}); err != nil {
+				s.fail(err)
+				return
+			}
 		}
 		s.log.Info("timing adjusted to the latency between the nodes", "distant", distant, "election_timeout", s.electionTimeout())
 	}
@@ -114,7 +124,7 @@ func (s *localNode) followDistance(ctx context.Context) {
 
 // electionTimeout returns how long this node currently waits for a leader.
 func (s *localNode) electionTimeout() time.Duration {
-	if s.gossip.distant.Load() {
+	if s.patient.Load() {
 		return s.cfg.Timing.distantTimeout()
 	}
 	return s.cfg.Timing.Raft

@@ -15,7 +15,7 @@ type processInfo struct {
 	Gossip  string `json:"gossip"`  // host:port
 }
 
-func (b *memberCheck) process() processInfo { return processInfo{b.gossip.started, b.gossip.addr()} }
+func (b *memberCheck) process() processInfo { return processInfo{b.gossip.started, b.gossip.startedAt} }
 
 // startedAfter reports whether r started later, and so must stop.
 func (r processInfo) startedAfter(than processInfo) bool {
@@ -33,6 +33,7 @@ func (b *memberCheck) checkDuplicateID(ctx context.Context) {
 	if _, seen := b.gossip.table.duplicate(); !seen {
 		return
 	}
+	defer b.gossip.table.dropDuplicate() // gossip reports a running process again
 	body, err := json.Marshal(b.process())
 	if err != nil {
 		return
@@ -54,7 +55,7 @@ func (b *memberCheck) serveDuplicateID(_ context.Context, from state.NodeID, bod
 		return state.Result{}, state.Errorf(state.Denied, "only a process with the id of node %s may send this request", b.cfg.Name)
 	}
 	b.resolveDuplicateID(other)
-	return state.Result{Index: b.gossip.started, ID: b.gossip.addr()}, nil
+	return state.Result{Index: b.gossip.started, ID: b.gossip.startedAt}, nil
 }
 
 // resolveDuplicateID stops this node if the other process started first.

@@ -89,24 +89,32 @@ func TestKnownPeersSurviveARestart(t *testing.T) {
 }
 
 func TestAdvertisedAddress(t *testing.T) {
-	for _, tc := range []struct{ host, bind, ip, name string }{
-		{"", "127.0.0.1:0", "127.0.0.1", ""},
-		{"", "localhost:7946", "127.0.0.1", ""},
-		{"10.1.2.3", ":7946", "10.1.2.3", ""},
-		{"::ffff:10.1.2.3", ":7946", "10.1.2.3", ""},
-		{"2001:db8::7", ":7946", "2001:db8::7", ""},
-		{"localhost", ":7946", "127.0.0.1", "localhost"},
+	for _, tc := range []struct{ host, bind, ip string }{
+		{"", "127.0.0.1:0", "127.0.0.1"},
+		{"", "localhost:7946", "127.0.0.1"},
+		{"10.1.2.3", ":7946", "10.1.2.3"},
+		{"::ffff:10.1.2.3", ":7946", "10.1.2.3"},
+		{"2001:db8::7", ":7946", "2001:db8::7"},
+		{"localhost", ":7946", "127.0.0.1"},
 	} {
-		ip, name, err := advertised(tc.host, tc.bind)
-		if err != nil || ip.String() != tc.ip || name != tc.name {
-			t.Errorf("--advertise %q, bound to %q: %v %q, %v, want %q and %q", tc.host, tc.bind, ip, name, err, tc.ip, tc.name)
+		if ip, err := AdvertisedIP(Config{Advertise: tc.host, Gossip: tc.bind}); err != nil || ip.String() != tc.ip {
+			t.Errorf("--advertise %q, bound to %q: %v, %v, want %q", tc.host, tc.bind, ip, err, tc.ip)
+		}
+		if got, want := advertisedName(tc.host), map[string]string{"localhost": "localhost"}[tc.host]; got != want {
+			t.Errorf("--advertise %q: got the name %q, want %q", tc.host, got, want)
 		}
 	}
-	if ip, _, err := advertised("", ":7946"); err != nil || !ip.IsValid() || ip.IsUnspecified() {
+	if ip, err := AdvertisedIP(Config{Gossip: ":7946"}); err != nil || !ip.IsValid() || ip.IsUnspecified() {
 		t.Errorf("bound to everything: %v, %v", ip, err)
 	}
-	if _, _, err := advertised("no.such.host.invalid", ":7946"); err == nil {
+	cfg := &Config{Advertise: "no.such.host.invalid", Gossip: ":7946", Logger: slog.New(slog.DiscardHandler)}
+	known, _ := loadKnownPeers(t.TempDir())
+	if _, err := initialAddress(cfg, known); err == nil {
 		t.Error("advertises a host that is not there")
+	}
+	known.update(knownPeer{ID: "a", Gossip: "192.0.2.1:7946"})
+	if ip, err := initialAddress(cfg, known); err != nil || !ip.IsValid() {
+		t.Errorf("a member whose name server is down: got %v, %v, want any address", ip, err)
 	}
 }
 

@@ -59,37 +59,45 @@ func (v *autopilotDelegate) updateIdle(s *autopilot.State) {
 	}
 }
 
-// pollInterval returns the minimum time between polls, which is 0 unless the mesh is idle or
-// has distant nodes.
+// pollInterval returns the minimum time between polls of a nearby node, which is 0 unless the mesh is idle.
 func (v *autopilotDelegate) pollInterval() time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	switch distant := v.c.gossip.distant.Load(); {
-	case distant && v.healthy:
-		return 2 * v.c.electionTimeout()
-	case distant:
-		return v.c.electionTimeout() / 2
-	case v.idle.on:
+	if v.idle.on {
 		return idlePollFactor * v.c.cfg.Timing.Raft
 	}
 	return 0
 }
 
-// nodesToPoll returns the nodes to poll. It returns none if they were polled recently.
-func (v *autopilotDelegate) nodesToPoll(servers map[raft.ServerID]*autopilot.Server) map[state.NodeID]bool {
-	pause := v.pollInterval()
-	v.mu.Lock()
-	if time.Since(v.polledAt) < pause {
-		v.mu.Unlock()
-		return nil
-	}
-	v.polledAt = time.Now()
-	v.mu.Unlock()
-	nodes := v.activeFollowers()
+// nodesToPoll returns the nodes that were not polled recently, and for each whether it is slow. A slow
+// node is polled rarely, unless some node is unhealthy.
+func (v *autopilotDelegate) nodesToPoll(servers map[raft.ServerID]*autopilot.Server) (slow map[state.NodeID]bool) {
+	nodes, near, far := v.activeFollowers(), v.pollInterval(), v.c.cfg.Timing.distantTimeout()/2
 	for id := range servers {
 		nodes[state.NodeID(id)] = true
 	}
-	return nodes
+	slow = map[state.NodeID]bool{}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.healthy {
+		far *= 4
+	}
+	for id := range nodes {
+		pause, isSlow := near, v.isSlow(id)
+		if isSlow {
+			pause = far
+		}
+		if time.Since(v.polledAt[id]) >= pause {
+			v.polledAt[id], slow[id] = time.Now(), isSlow
+		}
+	}
+	return slow
+}
+
+// isSlow reports whether another node gets the time of a distant one.
+func (v *autopilotDelegate) isSlow(id state.NodeID) bool {
+	p, _ := v.c.gossip.table.get(id)
+	return id != v.c.cfg.ID && v.c.isSlow(p)
 }
 
 // endIdle ends idle mode when leadership ends, because a follower needs the normal timeout.
@@ -120,7 +128,7 @@ func (s *localNode) tuneRaft() {
 	if err != nil {
 		s.log.Warn("could not change the heartbeat interval", "err", err)
 	}
-	if leads && s.gossip.distant.Load() {
+	if leads && s.patient.Load() {
 		s.raft.raft().VerifyLeader() // ends the first wait for a heartbeat, which may be longer than the lease
 	}
 }

@@ -285,6 +285,14 @@ func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why str
 	ctx, cancel := context.WithTimeout(ctx, 3*tryTimeout)
 	defer cancel()
 	_, err = e.call(ctx, through, pathJoin, body)
+	if refusal, ok := errors.AsType[*state.Error](err); ok && refusal.Field == dialBackField {
+		if before := e.joinRefusal.Swap(&refusal.Msg); before == nil {
+			e.log.Warn("this node cannot join: " + refusal.Msg)
+		}
+		return refusal.Msg, nil
+	} else if err == nil {
+		e.joinRefusal.Store(nil)
+	}
 	if isNameTaken(err) && e.cfg.Rename != nil && e.raft.status == joining {
 		if next := e.rename(); e.cfg.HostName || !errors.Is(next, ErrRestart) {
 			return "", next
@@ -322,12 +330,15 @@ func (e *joiner) serveJoin(ctx context.Context, from state.NodeID, body []byte) 
 	if err := e.memberCheck.checkAcceptsJoins(ctx); err != nil {
 		return state.Result{}, err
 	}
+	if err := e.dialBack(ctx, n); err != nil {
+		return state.Result{}, err
+	}
 	return e.atLeader(ctx, pathAdmit, body, e.members.admit)
 }
 
 // record returns this node's record as it should be in the replicated state.
 func (e *joiner) record() state.RegisterNode {
-	self := peer{meta: e.gossip.localMeta(), gossip: e.gossip.addr()}
+	self := e.gossip.selfPeer()
 	_, member := e.cfg.State.View().Node(e.cfg.ID)
 	dir, offset := "", 0
 	if e.cfg.State.View().Level() >= state.DurableLevel {
@@ -361,6 +372,9 @@ func (e *joiner) keepRegistered(ctx context.Context) {
 		have, known := e.cfg.State.View().Node(e.cfg.ID)
 		want.Known = known
 		if (known || e.isMeshMember()) && want.Changes(have) && e.Ready() == nil {
+			if known && have.Peer != want.Peer { // a copy of this node's data directory may be running there
+				e.gossip.table.addDuplicate(have.Peer)
+			}
 			err := e.reregister(ctx, have, want)
 			if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrInvalid) {
 				e.fail(fmt.Errorf("the mesh refuses this node: %w", err))

@@ -205,19 +205,22 @@ func (s *localNode) Ready() error {
 		return err
 	}
 	leader, reign := s.lead.current()
-	switch {
+	if leader != "" && s.lead.caughtUp() == reign {
+		return nil
+	}
+	switch why := s.networkProblem(); {
 	case leader == "" && s.cfg.Link.SecretMismatch():
 		return errSecretRotated
 	case leader == "" && s.raft.steppedDown():
 		return errUnreachable
+	case why != "":
+		return &state.Error{Kind: state.NoLeader, Msg: why}
 	case leader == "" && !s.isMeshMember():
 		return state.Errorf(state.NoLeader, "this node has not joined the mesh yet")
 	case leader == "":
-		return state.Errorf(state.NoLeader, "the mesh has no leader at the moment%s", s.pairAdvice())
-	case s.lead.caughtUp() != reign:
-		return state.Errorf(state.NoLeader, "this node is catching up with the mesh")
+		return state.Errorf(state.NoLeader, "the mesh has no leader at the moment%s", s.startAdvice())
 	}
-	return nil
+	return state.Errorf(state.NoLeader, "this node is catching up with the mesh")
 }
 
 // Begun returns nil if this node has a state to serve: it has been ready at least once, or has

@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 
+	"golang.org/x/time/rate"
+
 	"malla/cluster/raftlog"
 	"malla/cluster/state"
 	"malla/cluster/transport"
@@ -22,6 +24,10 @@ type localNode struct {
 	clock  clock
 
 	offline offlineState
+	patient atomic.Bool // a voter is distant, so this node waits longer for its leader
+
+	joinRefusal      atomic.Pointer[string] // why the mesh cannot dial this node, if that kept it from joining
+	dialBackWarnings rate.Sometimes
 
 	ctx             context.Context // of the background loops; canceled by Close
 	cancel          context.CancelFunc
@@ -46,6 +52,8 @@ func (s *localNode) open() (err error) {
 	s.lead = newLeadership(s.cfg.ID, s.log, s.gossip.table.changed)
 	s.lead.roleChanged, s.raft.patience = s.tuneRaft, s.patienceOf
 	s.cfg.Link.SetResolver(directory{s}.address)
+	s.cfg.Link.Observe(transport.Observer{DialFailed: s.gossip.dialFailed, Accepted: s.gossip.accepted})
+	s.patient.Store(s.cfg.Timing.Network == WAN)
 	s.cfg.Link.Admit(transport.Admission{Key: directory{s}.keyOf, Member: directory{s}.isMember})
 	return nil
 }
@@ -147,6 +155,7 @@ func (s *localNode) Members() []Member {
 			all[i].Role = Leader
 		}
 	}
+	s.markUnreachable(all)
 	return all
 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"log"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
@@ -67,6 +68,9 @@ func newStdLog(l *slog.Logger) *log.Logger {
 	return log.New(memberlistWriter{l, rate.NewLimiter(1, 20)}, "", 0)
 }
 
+// routineMessages are what memberlist logs when a node moves or a port is checked. They are logged at debug level.
+var routineMessages = []string{"Conflicting address for", errOutdated.Error(), "Got ping for unexpected node", "stream label header: EOF", "network is unreachable"}
+
 type memberlistWriter struct {
 	log   *slog.Logger
 	limit *rate.Limiter // applies above debug level
@@ -83,6 +87,9 @@ func (l memberlistWriter) Write(p []byte) (int, error) {
 			}
 			level = hclog.LevelFromString(name)
 		}
+	}
+	if slices.ContainsFunc(routineMessages, func(text string) bool { return strings.Contains(line, text) }) {
+		level = hclog.Info
 	}
 	if lowerLevel(level) <= slog.LevelDebug || l.limit.Allow() {
 		l.log.Log(context.Background(), lowerLevel(level), line)

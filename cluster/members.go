@@ -48,6 +48,11 @@ type Member struct {
 	LoadAt  time.Time // when the last report came
 
 	Connection Connection // from this node
+
+	UnreachableFrom []string // names of the nodes that hear it but cannot connect to it
+	// CutOff means that it must get no work: it and the leader cannot reach each other, this node
+	// cannot reach it, or, as only the leader knows, it does not follow the log.
+	CutOff bool
 }
 
 // A peer is what gossip has reported about a node.
@@ -62,6 +67,7 @@ type peer struct {
 
 	heardAt    time.Time // its last sign of life while it is [peer.unprobed]; zero otherwise
 	connection Connection
+	route      route
 }
 
 // forgetAfter is how long a dead or departed node stays in the gossip table.
@@ -72,9 +78,9 @@ const forgetAfter = time.Hour
 type peerTable struct {
 	changed signal
 
-	mu            sync.Mutex // guards the fields below
-	peers         map[state.NodeID]*peer
-	duplicateAddr string // link address of a possible second process with this node's ID; empty if none was seen
+	mu         sync.Mutex // guards the fields below
+	peers      map[state.NodeID]*peer
+	duplicates []string // link addresses of possible second processes with this node's ID
 }
 
 func newPeerTable() *peerTable {
@@ -92,32 +98,55 @@ func (t *peerTable) markAlive(id state.NodeID, m meta, gossip string) {
 	if p.state != Alive {
 		p.state, p.since = Alive, time.Now()
 	}
-	if p.meta.epoch != m.epoch {
-		p.seq = 0 // a restarted node numbers its reports from 1
-		p.loadAt = time.Now()
-		p.connection.samples, p.connection.pings = 0, 0 // it may have moved
-	}
-	p.meta, p.gossip, p.heardAt = m, gossip, time.Time{}
+	p.setMeta(m, gossip)
+	p.heardAt = time.Time{}
 	t.mu.Unlock()
 	t.changed.notify()
 }
 
-// setDuplicate records that this node's ID was seen at another address.
-func (t *peerTable) setDuplicate(peerAddr string) {
+// setMeta records what a node says about itself.
+func (p *peer) setMeta(m meta, gossip string) {
+	if p.meta.epoch != m.epoch || p.gossip != gossip {
+		p.seq = 0 // a restarted node numbers its reports from 1
+		p.loadAt = time.Now()
+		p.connection.samples, p.connection.pings = 0, 0 // it may have moved
+		p.route = route{due: p.gossip != "" && (p.gossip != gossip || p.host() != ipOf(gossip))}
+	}
+	p.route.due = p.route.due || p.gossip != "" && p.meta.others != m.others
+	p.meta, p.gossip = m, gossip
+}
+
+// maxDuplicates is the number of other addresses with this node's ID that wait to be checked.
+const maxDuplicates = 8
+
+// addDuplicate records that this node's ID was seen at another address.
+func (t *peerTable) addDuplicate(peerAddr string) {
 	t.mu.Lock()
-	news := t.duplicateAddr != peerAddr
-	t.duplicateAddr = peerAddr
+	news := !slices.Contains(t.duplicates, peerAddr) && len(t.duplicates) < maxDuplicates
+	if news {
+		t.duplicates = append(t.duplicates, peerAddr)
+	}
 	t.mu.Unlock()
 	if news {
 		t.changed.notify()
 	}
 }
 
-// duplicate returns the other address at which this node's ID was last seen.
+// duplicate returns the next address to check for a process with this node's ID.
 func (t *peerTable) duplicate() (peerAddr string, seen bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.duplicateAddr, t.duplicateAddr != ""
+	if len(t.duplicates) == 0 {
+		return "", false
+	}
+	return t.duplicates[0], true
+}
+
+// dropDuplicate forgets the address that [peerTable.duplicate] returned.
+func (t *peerTable) dropDuplicate() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.duplicates = t.duplicates[1:]
 }
 
 // markGone records that the process with the metadata m has left or died.

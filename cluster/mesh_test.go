@@ -32,6 +32,7 @@ type node struct {
 	dir    string
 	secret transport.Secret
 	change func(*Config) // of the configuration at the next start
+	peer   func() string // returns the address of its link
 	log    logfile.File
 	guard  *poll.Node
 
@@ -60,7 +61,7 @@ func newMesh(t testing.TB) *mesh {
 // add makes a node without starting it.
 func (m *mesh) add(name string) *node {
 	n := &node{t: m.t, name: name, dir: ramdir.New(m.t), secret: m.secret, log: logfile.New(m.t, name), guard: poll.GuardNode(m.t, name)}
-	n.change = func(*Config) {}
+	n.change, n.peer = func(*Config) {}, func() string { return "127.0.0.1:0" }
 	m.nodes = append(m.nodes, n)
 	m.t.Cleanup(n.stop)
 	return n
@@ -114,7 +115,7 @@ func (m *mesh) tryStart(n *node) error {
 	}
 	log := n.log.Logger()
 	link, err := transport.Listen(transport.Config{
-		Secret: secrets.Current(), Accept: secrets.Accepted()[1:], NodeID: string(id), Key: key, Listen: "127.0.0.1:0", Logger: log,
+		Secret: secrets.Current(), Accept: secrets.Accepted()[1:], NodeID: string(id), Key: key, Listen: n.peer(), Logger: log,
 		Sockets: m.net.sockets(n.name),
 	})
 	if err != nil {

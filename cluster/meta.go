@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"strconv"
 
 	"malla/cluster/state"
@@ -24,7 +25,7 @@ const (
 // replicated state is authoritative.
 type meta struct {
 	id       state.NodeID // the memberlist node name; not encoded
-	epoch    uint64       // start time in Unix milliseconds; distinguishes runs of the node
+	epoch    uint64       // about its start time in Unix milliseconds; grows with each start and each new address
 	joined   bool         // it is a member of a mesh
 	leaving  bool         // it is shutting down
 	patient  bool         // it has the election timeout for distant nodes, and needs few heartbeats
@@ -39,7 +40,16 @@ type meta struct {
 	generation uint64 // of its mesh; see [raftFilter]
 	forced     bool   // meshes of older generations must stop; see [recoveryClaim]
 	builds     uint64 // see [Cluster.SetBuilds]
+
+	others    [maxOthers]netip.Addr // its other IPv4 addresses, then zero values
+	unreached [maxUnreached]shortID // running nodes that it cannot reach, then zero values
 }
+
+// Limits on the lists in the metadata.
+const (
+	maxOthers    = 3
+	maxUnreached = 4
+)
 
 const metaVersion = 1
 
@@ -50,10 +60,12 @@ const (
 	flagForced
 	flagPatient
 	flagBuilds // the builds follow the generation
+	flagLists  // the other addresses and the unreached nodes follow the builds
 )
 
 // encode returns the wire format: version (1 byte), flags (1), expect (1), epoch (8), ports (2+2),
 // the strings, each prefixed with a length byte, then the generation (8) and the builds (8), each unless it is 0.
+// Last, unless both are empty, come the other addresses and the unreached nodes: a count (1), and 4 bytes for each.
 func (m meta) encode() []byte {
 	var flags byte
 	if m.joined {
@@ -74,6 +86,16 @@ func (m meta) encode() []byte {
 	if m.builds != 0 {
 		flags |= flagBuilds
 	}
+	var lists [2][]byte
+	for _, ip := range distinct(m.others[:]) {
+		lists[0] = append(lists[0], ip.AsSlice()...)
+	}
+	for _, id := range distinct(m.unreached[:]) {
+		lists[1] = append(lists[1], id[:]...)
+	}
+	if len(lists[0])+len(lists[1]) > 0 {
+		flags |= flagLists
+	}
 	out := []byte{metaVersion, flags, m.expect}
 	out = binary.BigEndian.AppendUint64(out, m.epoch)
 	out = binary.BigEndian.AppendUint16(out, m.httpPort)
@@ -85,6 +107,11 @@ func (m meta) encode() []byte {
 	for _, number := range []uint64{m.generation, m.builds} {
 		if number != 0 {
 			out = binary.BigEndian.AppendUint64(out, number)
+		}
+	}
+	for _, list := range lists {
+		if flags&flagLists != 0 {
+			out = append(append(out, byte(len(list)/4)), list...)
 		}
 	}
 	return out
@@ -125,7 +152,7 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		httpPort: binary.BigEndian.Uint16(in[11:]),
 		peerPort: binary.BigEndian.Uint16(in[13:]),
 	}
-	recovered, hasBuilds := in[1]&flagRecovered != 0, in[1]&flagBuilds != 0
+	recovered, hasBuilds, hasLists := in[1]&flagRecovered != 0, in[1]&flagBuilds != 0, in[1]&flagLists != 0
 	in = in[fixed:]
 	for _, text := range []*string{&m.host, &m.name, &m.zone, &m.version} {
 		if len(in) == 0 || len(in) < 1+int(in[0]) {
@@ -144,9 +171,31 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		if len(in) < 8 {
 			return meta{}, errMeta
 		}
-		m.builds = binary.BigEndian.Uint64(in)
+		m.builds, in = binary.BigEndian.Uint64(in), in[8:]
+	}
+	if hasLists && !m.decodeLists(in) {
+		return meta{}, errMeta
 	}
 	return m, nil
+}
+
+// decodeLists reads the other addresses and the unreached nodes, and reports whether they are complete.
+func (m *meta) decodeLists(in []byte) bool {
+	var lists [2][]byte
+	for i := range lists {
+		if len(in) == 0 || len(in) < 1+4*int(in[0]) {
+			return false
+		}
+		end := 1 + 4*int(in[0])
+		lists[i], in = in[1:end], in[end:]
+	}
+	for i := range min(len(lists[0])/4, maxOthers) {
+		m.others[i] = netip.AddrFrom4([4]byte(lists[0][4*i:]))
+	}
+	for i := range min(len(lists[1])/4, maxUnreached) {
+		m.unreached[i] = shortID(lists[1][4*i:])
+	}
+	return true
 }
 
 // peerAddr returns the address of the node's link.

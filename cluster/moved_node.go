@@ -1,25 +1,52 @@
 package cluster
 
 import (
+	"errors"
 	"time"
 
 	"malla/cluster/state"
 )
 
-// A node that restarts at another address has moved. Memberlist goes on probing the old address,
+// A node that begins a new epoch at another address has moved. Memberlist goes on probing the old address,
 // declares the node dead, and accepts the new address some seconds later. That death is the earlier
-// process's, so it does not count. In between, nothing probes the node, and pings take over.
+// epoch's, so it does not count. In between, nothing probes the node, and pings take over.
 
-// updateAddress records that a node advertises a new address. The link can use it at once, because
-// dialing the wrong address fails safely. Addresses from earlier epochs are ignored: they come from
-// nodes with stale information.
-func (t *peerTable) updateAddress(id state.NodeID, m meta, gossip string) {
+var errOutdated = errors.New("the node has a newer address")
+
+// updateAddress records that a node advertises an address. The link can use a new one at once, because
+// dialing the wrong address fails safely. While the node is alive, addresses from earlier epochs are
+// refused: they come from nodes with stale information.
+func (t *peerTable) updateAddress(id state.NodeID, m meta, gossip string) (err error) {
+	moved := false
 	t.update(id, func(p *peer) {
-		if m.epoch > p.meta.epoch {
-			p.meta, p.gossip, p.seq = m, gossip, 0
+		switch {
+		case gossip == p.gossip && !p.unprobed(): // memberlist reports what else is new
+		case m.epoch > p.meta.epoch:
+			p.setMeta(m, gossip)
+			if p.state != Alive {
+				p.state, p.since, p.heardAt = Alive, time.Now(), time.Now()
+			}
 			p.heard()
+			moved = true
+		case m.epoch < p.meta.epoch && p.state == Alive && gossip != p.gossip:
+			err = errOutdated
 		}
 	})
+	if moved {
+		t.changed.notify()
+	}
+	return err
+}
+
+// markUnprobed records that memberlist probes none of the live nodes.
+func (t *peerTable) markUnprobed() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.peers {
+		if p.state == Alive {
+			p.heardAt = time.Now()
+		}
+	}
 }
 
 // unprobed reports whether the node counts as alive although memberlist has given up on it.

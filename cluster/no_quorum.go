@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
@@ -29,6 +31,9 @@ func (s *localNode) noQuorumReason() string {
 	if !led && s.cfg.Link.SecretMismatch() {
 		return errSecretRotated.Msg
 	}
+	if why := s.networkProblem(); why != "" {
+		return why
+	}
 	if !led && s.raft.steppedDown() {
 		return errUnreachable.Msg
 	}
@@ -42,9 +47,27 @@ func (s *localNode) noQuorumReason() string {
 		}
 		return fmt.Sprintf("the mesh cannot save changes at the moment: this node reaches %d of the %d voting nodes, and %d are needed; "+
 			"you can still read what is on this node, and changes work again automatically when enough nodes are back%s",
-			reached, voters, needed, s.pairAdvice())
+			reached, voters, needed, s.startAdvice())
 	}
 	return "the mesh cannot save changes at the moment: its nodes are choosing a leader, or the current leader does not answer"
+}
+
+// startAdvice returns the end of an error message that names the voters to start, if too few are running.
+func (s *localNode) startAdvice() string {
+	if reached, voters := s.reachableVoters(); s.partner() != "" || reached >= quorum(voters) {
+		return s.pairAdvice()
+	}
+	var names []string
+	for id, role := range s.raft.roles() {
+		if n, known := s.cfg.State.View().Node(id); known && role == Voter && id != s.cfg.ID && !s.isAlive(id) {
+			names = append(names, n.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	slices.Sort(names)
+	return ". Start " + strings.Join(names, ", ") + ", or check the network"
 }
 
 // reachableVoters returns how many of the voters can acknowledge entries, and their total number.

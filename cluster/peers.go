@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,12 +18,24 @@ import (
 // maxKnown is the maximum number of stored peer addresses.
 const maxKnown = 1024
 
-// A knownPeer holds a node's last known addresses.
+// maxEarlier is the number of a node's earlier addresses that are kept.
+const maxEarlier = 3
+
+// A knownPeer holds a node's addresses. Gossip and Peer are those at which it last answered, or was
+// first seen.
 type knownPeer struct {
 	ID     state.NodeID `json:"id"`
 	Gossip string       `json:"gossip"`
 	Peer   string       `json:"peer"`
 	Local  bool         `json:"local,omitempty"` // it had this node's IP address, so the two move together
+
+	Untried []string `json:"untried,omitempty"` // its other gossip addresses, as it last announced them
+	Earlier []string `json:"earlier,omitempty"` // gossip addresses at which it answered before, the latest first
+}
+
+// addresses returns all gossip addresses of the node, the most likely one first.
+func (k knownPeer) addresses() []string {
+	return distinct(slices.Concat([]string{k.Gossip}, k.Untried, k.Earlier))
 }
 
 // knownPeers stores the addresses of other nodes in a file. Gossip forgets dead nodes within half a
@@ -56,11 +69,43 @@ func loadKnownPeers(dir string) (*knownPeers, error) {
 	return k, nil
 }
 
-// update records a node's current addresses.
+// learn records the addresses of a live node. One that has worked is replaced only by another that has.
+// own is this node's address.
+func (k *knownPeers) learn(p peer, own netip.Addr) {
+	saved, known := k.get(p.meta.id)
+	at := hostPort(p.host(), p.gossipPort())
+	if !known || p.route.via.IsValid() {
+		earlier := distinct(append([]string{at, saved.Gossip}, saved.Earlier...))[1:]
+		saved = knownPeer{
+			ID: p.meta.id, Gossip: at, Peer: hostPort(p.host(), p.meta.peerPort), Local: p.host() == own || saved.Local && saved.Gossip == at,
+			Earlier: earlier[:min(len(earlier), maxEarlier)],
+		}
+	}
+	saved.Untried = nil
+	for _, ip := range p.announced() {
+		if addr := hostPort(ip, p.gossipPort()); addr != saved.Gossip {
+			saved.Untried = append(saved.Untried, addr)
+		}
+	}
+	k.update(saved)
+}
+
+// addresses returns the most likely gossip address of each node, always in the same order.
+func (k *knownPeers) addresses() (addrs []string) {
+	for _, p := range k.all() {
+		addrs = append(addrs, p.Gossip)
+	}
+	slices.Sort(addrs)
+	return addrs
+}
+
+// update replaces a node's entry.
 func (k *knownPeers) update(p knownPeer) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.peers[p.ID] != p && (len(k.peers) < maxKnown || k.peers[p.ID].ID != "") {
+	old, known := k.peers[p.ID]
+	same := known && old.Peer == p.Peer && old.Local == p.Local && slices.Equal(old.addresses(), p.addresses())
+	if !same && (known || len(k.peers) < maxKnown) {
 		k.peers[p.ID], k.dirty = p, true
 	}
 }

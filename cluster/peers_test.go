@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,7 +100,63 @@ func TestPeersOfOneMachineAreSoughtAtItsNewAddress(t *testing.T) {
 	known.update(knownPeer{ID: "a", Gossip: "192.0.2.1:7948", Local: true})
 	known.update(knownPeer{ID: "b", Gossip: "192.0.2.2:7950"})
 	g := &gossip{ip: netip.MustParseAddr("192.0.2.9"), known: known, table: newPeerTable()}
-	if got, want := slices.Sorted(slices.Values(g.missing())), []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}; !slices.Equal(got, want) {
+	if got, want := slices.Sorted(slices.Values(slices.Concat(g.missing()["a"], g.missing()["b"]))), []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}; !slices.Equal(got, want) {
 		t.Errorf("it tries %v, want %q", got, want)
 	}
+}
+
+func TestPeersKeepAnAddressThatWorkedUntilAnotherDoes(t *testing.T) {
+	known, err := loadKnownPeers(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		announced string
+		worked    bool
+		want      string
+	}{
+		{"10.0.0.1:1", true, "10.0.0.1:1"},
+		{"127.0.0.1:1", false, "10.0.0.1:1 127.0.0.1:1"},
+		{"10.0.0.2:1", false, "10.0.0.1:1 10.0.0.2:1"},
+		{"10.0.0.2:1", true, "10.0.0.2:1 10.0.0.1:1"},
+		{"10.0.0.3:1", true, "10.0.0.3:1 10.0.0.2:1 10.0.0.1:1"},
+		{"10.0.0.1:1", true, "10.0.0.1:1 10.0.0.3:1 10.0.0.2:1"},
+		{"10.0.0.4:1", true, "10.0.0.4:1 10.0.0.1:1 10.0.0.3:1 10.0.0.2:1"},
+		{"10.0.0.5:1", true, "10.0.0.5:1 10.0.0.4:1 10.0.0.1:1 10.0.0.3:1"},
+	} {
+		p := peer{meta: meta{id: someID}, gossip: step.announced}
+		if step.worked {
+			p.route.via = ipOf(step.announced)
+		}
+		known.learn(p, loopback)
+		if saved, _ := known.get(someID); strings.Join(saved.addresses(), " ") != step.want {
+			t.Errorf("after %+v: got %v", step, saved.addresses())
+		}
+	}
+}
+
+// TestPeersAreSoughtWhereTheStateHasThem: the file has an outdated address of the only node that runs.
+func TestPeersAreSoughtWhereTheStateHasThem(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		back, moved := nodes[0], nodes[1]
+		outdated, _ := back.c.gossip.known.get(moved.id())
+		m.move(moved)
+		m.agree(nodes...)
+		back.c.Remember()
+		back.kill()
+		known, err := loadKnownPeers(filepath.Join(back.dir, "cluster"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		known.update(outdated)
+		if _, err := known.save(); err != nil {
+			t.Fatal(err)
+		}
+		nodes[2].kill()
+		m.start(back)
+		m.agree(back, moved)
+	})
 }

@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"math"
+	"net/netip"
 	"reflect"
 	"strings"
 	"testing"
@@ -17,8 +18,9 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 		id: someID, epoch: math.MaxUint64, joined: true, leaving: true, expect: 255, httpPort: 65535, peerPort: 7947,
 		host: strings.Repeat("h", maxHost), name: strings.Repeat("n", maxName), zone: strings.Repeat("z", maxZone), version: strings.Repeat("v", maxText),
 		generation: math.MaxUint64, builds: 1 << 35,
+		others: [maxOthers]netip.Addr{loopback, loopback.Next(), loopback.Prev()}, unreached: [maxUnreached]shortID{{1}, {2}, {3}, {4}},
 	}
-	for name, m := range map[string]meta{"empty": {id: someID}, "with builds": {id: someID, builds: 7}, "with everything as long as it may be": full} {
+	for name, m := range map[string]meta{"empty": {id: someID}, "with a list": {id: someID, unreached: [maxUnreached]shortID{{1}}}, "with builds": {id: someID, builds: 7}, "with everything as long as it may be": full} {
 		if err := m.check(); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"slices"
 	"time"
 
 	"malla/cluster/state"
@@ -47,9 +48,12 @@ func (a *API) checkIsolation(view *state.View) error {
 		apart.Round(time.Second), offlineHint(view))
 }
 
-// offlineHint returns a sentence that names the setting offline, if the mesh has it turned off.
+// offlineHint returns a sentence that names the setting offline, if the mesh has it turned off and
+// has several zones. In one home, reconnecting the node is the cure.
 func offlineHint(view *state.View) string {
-	if _, agreed := view.Settings(); !agreed || view.OfflineMode() {
+	nodes := view.Nodes()
+	zoned := slices.ContainsFunc(nodes, func(n state.Node) bool { return n.Zone != nodes[0].Zone })
+	if _, agreed := view.Settings(); !agreed || view.OfflineMode() || !zoned {
 		return ""
 	}
 	return ". To keep nodes working through an outage, turn on the setting offline afterwards (malla settings offline=true)"

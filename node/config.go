@@ -39,6 +39,7 @@ type Config struct {
 	BootstrapExpect int      // number of nodes that form the mesh together; 0 or 1: this node alone
 	Voters          int      // number of voters, if there are enough nodes: 1, 3, 5 or 7
 	HoldUpgrade     bool     // do not raise the format level while this node leads, so that a downgrade stays possible; for versions without that setting
+	NoDiscovery     bool     // never look for lost nodes on the local network
 	Rejoin          bool     // move the Raft log aside and fetch it from the other nodes again, once
 	ConvertOnly     bool     // store no copies and never vote; remembered, unless Given has "convert-only"
 

@@ -17,13 +17,14 @@ import (
 func (n *Node) Greet(ctx context.Context, w io.Writer) {
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
-	for waited := 0; ; waited++ {
+	for waited, told := 0, ""; ; waited++ {
 		err := cmp.Or(n.Ready(), n.cluster.VoterReady())
 		if err == nil {
 			break
 		}
-		if waited == 50 {
+		if waited > 0 && waited%50 == 0 && err.Error() != told {
 			fmt.Fprintf(w, "\nWaiting for the mesh: %v\n", err)
+			told = err.Error()
 		}
 		select {
 		case <-ticker.C:

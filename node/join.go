@@ -15,6 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/node/joining"
+	"malla/node/ssdp"
 )
 
 // joinPatience is how long a new node tries to reach the nodes in its join code.
@@ -109,7 +110,7 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 	if n.past.Member {
 		return welcome.Secret, nil
 	}
-	ip, err := cluster.AdvertisedIP(n.identity.Advertise, n.identity.Gossip)
+	ip, err := cluster.AdvertisedIP(cluster.Config{Advertise: n.identity.Advertise, Gossip: n.identity.Gossip, Join: n.cfg.Join, Sockets: n.cfg.Sockets})
 	n.place = joining.Newcomer{Name: n.identity.Name, Named: n.identity.Named, IP: ip, Dir: n.cfg.Data}.Place(welcome.Members)
 	n.identity.Name, n.identity.Seeds = n.place.Name, n.cfg.Join
 	return welcome.Secret, err
@@ -119,10 +120,18 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 func (n *Node) openHost() *joining.Host {
 	host := joining.NewHost(joining.HostConfig{
 		Self: n.id, State: n.state, Secret: n.secrets.Current, CatchUp: n.catchUp, Propose: n.cluster.Propose,
-		Alive: certsMesh{n}.Alive, Audited: n.writeback.Log, Now: n.cluster.Now, Logger: n.log,
+		Alive: certsMesh{n}.Alive, Audited: n.writeback.Log, Now: n.cluster.Now, Addresses: n.cluster.PeerAddrs, Logger: n.log,
 	})
 	n.link.HandleInvited(func(conn net.Conn) { host.Serve(n.life.ctx, conn) })
 	return host
+}
+
+// localNetwork returns where this node looks for nodes that it has lost, or nil.
+func (c Config) localNetwork() cluster.LocalNetwork {
+	if c.NoDiscovery || c.Sockets != nil { // multicast would bypass the sockets
+		return nil
+	}
+	return ssdp.Calls{}
 }
 
 // hostName returns the default name of a node.

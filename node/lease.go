@@ -19,6 +19,9 @@ func (l *leader) release(ctx context.Context) {
 	nodes := map[state.NodeID]schedule.Presence{}
 	for _, k := range l.peers.nodeInfos() {
 		nodes[k.record.ID] = presences[k.member.State]
+		if k.member.CutOff && k.alive() {
+			nodes[k.record.ID] = schedule.CutOff
+		}
 		if k.record.Paused {
 			nodes[k.record.ID] = schedule.Paused
 		}

@@ -257,6 +257,7 @@ func (n *Node) openCluster(addr string) (bound string, err error) {
 		CheckLog:        n.cfg.CheckLog,
 		Link:            n.link,
 		Sockets:         n.cfg.Sockets,
+		LocalNetwork:    n.cfg.localNetwork(),
 		FixedLoad:       n.cfg.FixedLoad,
 		State:           n.state,
 		Work:            n.work,

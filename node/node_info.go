@@ -10,6 +10,7 @@ import (
 	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/httpapi"
+	"malla/httpapi/api"
 )
 
 // A nodeInfo combines everything that this node knows about a node of the mesh. Its methods convert it
@@ -64,10 +65,10 @@ func (k nodeInfo) peer() blobs.Peer {
 }
 
 // worker returns the node as the scheduler sees it, and whether it may be given tasks. It may not
-// if it is draining, suspect or down, has no slots (no FFmpeg, for example), or has a full disk.
+// if it is draining, suspect, down or cut off, has no slots (no FFmpeg, for example), or has a full disk.
 func (k nodeInfo) worker() (schedule.Node, bool) {
 	l := k.member.Load
-	if !k.record.DrainingAt.IsZero() || k.member.State != cluster.Alive || l.Slots == 0 || l.Full {
+	if !k.record.DrainingAt.IsZero() || k.member.State != cluster.Alive || k.member.CutOff || l.Slots == 0 || l.Full {
 		return schedule.Node{}, false
 	}
 	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds}
@@ -99,6 +100,9 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		Tasks: l.Tasks, Slots: l.Slots, NoFFmpeg: l.NoFFmpeg, LoadScore: loadScore(l), Damaged: l.Damaged, Stored: l.Stored, UpdatedAt: k.member.LoadAt,
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
+	}
+	if from := k.member.UnreachableFrom; len(from) > 0 {
+		s.Unreachable = &api.Unreachable{From: from}
 	}
 	s.ConvertOnly, s.Paused, s.Faulty = r.ConvertOnly, r.Paused, r.Faulty
 	if r.Hours != "" {

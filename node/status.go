@@ -28,6 +28,7 @@ func (n *Node) Nodes() []httpapi.NodeStatus {
 	for _, k := range n.peers.nodeInfos() {
 		s := k.status()
 		s.Role = string(roles[k.record.ID])
+		s.NoNetwork = k.self && n.cluster.HasNoNetwork()
 		if heard, is := silent[k.record.ID]; is && s.State != string(cluster.Left) {
 			s.Since = heard
 			if s.State == string(cluster.Alive) {

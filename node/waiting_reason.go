@@ -25,6 +25,8 @@ func waitingReason(nodes []nodeInfo, needs uint64, now time.Time) string {
 			if works {
 				encoders = append(encoders, has)
 			}
+		case k.member.CutOff && len(k.member.UnreachableFrom) > 0:
+			reasons = append(reasons, r.Name+" cannot be reached")
 		case r.ConvertOnly && !k.alive():
 			reasons = append(reasons, r.Name+" is switched off")
 		case !works:

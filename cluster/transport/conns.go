@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -19,8 +20,12 @@ type connSet struct {
 // A trackedConn leaves its set when it is closed.
 type trackedConn struct {
 	net.Conn
-	set *connSet
+	set    *connSet
+	dialed atomic.Pointer[destination] // nil for an incoming connection
 }
+
+// A destination is the node that a connection was opened to, and its address.
+type destination struct{ nodeID, addr string }
 
 // add adds c to the set, or closes c if the set is closed.
 func (s *connSet) add(c net.Conn) (*trackedConn, bool) {

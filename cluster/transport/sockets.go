@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"time"
 )
 
@@ -19,6 +20,10 @@ type Sockets interface {
 	ListenPacket(addr string) (net.PacketConn, error)
 	// Dial opens a TCP connection.
 	Dial(ctx context.Context, addr string) (net.Conn, error)
+	// Addresses returns the addresses at which other machines may reach this one.
+	Addresses() []netip.Addr
+	// Source returns this machine's address for traffic to another address, or false if there is no route.
+	Source(to netip.Addr) (netip.Addr, bool)
 }
 
 // System implements [Sockets] with the operating system's network.

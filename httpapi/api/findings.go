@@ -6,6 +6,7 @@ type Finding struct {
 	Kind  string   `json:"kind"`            // what was found
 	Level string   `json:"level"`           // severity
 	Nodes []string `json:"nodes,omitempty"` // names of the affected nodes
+	From  []string `json:"from,omitempty"`  // names of the nodes that cannot reach them
 
 	For   int64 `json:"for_seconds,omitzero"`  // how long it has lasted
 	Left  int64 `json:"left_seconds,omitzero"` // time until it ends or happens; 0 if unknown
@@ -16,7 +17,7 @@ type Finding struct {
 	// for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
 	Files string `json:"files,omitempty"`
 	Edge  bool   `json:"edge,omitempty"` // one more failure would make the mesh read-only
-	// for offline nodes that cannot be removed because the mesh is read-only. shrink: it has two nodes; recover: it has more
+	// for offline nodes that cannot be removed because the mesh is read-only. start: they may soon be back; shrink: it has two nodes; recover: it has more
 	Cure     string   `json:"cure,omitempty"`
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
 	Versions []string `json:"versions,omitempty"` // versions in use
@@ -24,6 +25,7 @@ type Finding struct {
 
 // Values of Finding.Cure: what to do if the offline nodes of a read-only mesh are gone for good.
 const (
+	CureStart   = "start" // too early to give them up
 	CureShrink  = "shrink"
 	CureRecover = "recover"
 )
@@ -37,6 +39,9 @@ const (
 
 // Values of Finding.Kind, most severe first.
 const (
+	FoundNoNetwork   = "nonetwork"   // the node that answers has no route to any other
+	FoundUnreachable = "unreachable" // running nodes cannot be reached by others
+
 	FoundStopped  = "stopped"  // too few voters are reachable: the mesh is read-only
 	FoundGone     = "gone"     // nodes are dead
 	FoundLost     = "lost"     // some files have chunks that no disk has

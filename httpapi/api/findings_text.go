@@ -39,7 +39,15 @@ func (f Finding) String() string {
 	}
 	disks, its := plural("the disk on ", "the disks on ")+who+" "+are, plural("its", "their")
 	switch f.Kind {
+	case FoundNoNetwork:
+		return who + " has no network connection to the other nodes: check its cable or Wi-Fi, and the router; it reconnects by itself"
+	case FoundUnreachable:
+		return fmt.Sprintf("%s cannot reach %s, although %s running: open %s --peer and --gossip ports in the firewall (by default 7947 and 7946), or check the VPN",
+			strings.Join(f.From, ", "), who, plural("it is", "they are"), its)
 	case FoundStopped:
+		if len(f.Nodes) == 0 {
+			return fmt.Sprintf("only %d of %d voting nodes can be reached, so the mesh is read-only", f.Count, f.Of)
+		}
 		return fmt.Sprintf("only %d of %d voting nodes are online, so the mesh is read-only: start %s again", f.Count, f.Of, who)
 	case FoundGone, FoundOff, FoundSilent:
 		what := map[string]string{FoundGone: are + " offline", FoundOff: are + " stopped", FoundSilent: are + " unresponsive"}[f.Kind]
@@ -120,6 +128,8 @@ func (f Finding) String() string {
 // giveUp says how to do without offline nodes.
 func (f Finding) giveUp(them string) string {
 	switch f.Cure {
+	case CureStart:
+		return "check the network"
 	case CureShrink:
 		return "continue with one node (malla nodes shrink)"
 	case CureRecover:

@@ -79,6 +79,11 @@ type Strength struct {
 	Text     string `json:"text"`     // summary and advice in English
 }
 
+// Unreachable says who cannot reach a node.
+type Unreachable struct {
+	From []string `json:"from"` // names of the nodes that hear it but cannot connect to it
+}
+
 // NodeStatus is a node in GET /nodes. Users who are not administrators get only the fields before
 // zone.
 type NodeStatus struct {
@@ -96,6 +101,9 @@ type NodeStatus struct {
 	Availability
 
 	ClockOff bool `json:"clock_off,omitempty"` // its clock differs too much from the leader's
+
+	Unreachable *Unreachable `json:"unreachable,omitempty"` // set if it runs, but other nodes cannot connect to it
+	NoNetwork   bool         `json:"no_network,omitempty"`  // it has no route to any other node; only the node that answers can say so
 
 	NoFFmpeg bool `json:"no_ffmpeg,omitempty"` // it can neither convert nor accept uploads
 	Unjailed bool `json:"unjailed,omitempty"`  // FFmpeg is not sandboxed: it can open every file that the node can

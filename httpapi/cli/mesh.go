@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"time"
 
 	"malla/httpapi/api"
@@ -73,6 +74,9 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 		}
 		if n.NoFFmpeg {
 			how += ", no FFmpeg"
+		}
+		if n.Unreachable != nil {
+			how += ", unreachable from " + strings.Join(n.Unreachable.From, " and ")
 		}
 		if n.ClockOff {
 			how += ", clock out of sync"

@@ -16,6 +16,9 @@ const fullWarning = 14 * 24 * time.Hour
 // repairDelay is the time after which re-replication of a missing node's data has certainly started.
 const repairDelay = 10 * time.Minute
 
+// recoverAfter is how long most voters must have been dead before malla recover is mentioned.
+const recoverAfter = time.Hour
+
 // A healthInput is the input of the health checks.
 type healthInput struct {
 	nodes     []api.NodeStatus
@@ -43,7 +46,7 @@ func (s healthInput) findings() []api.Finding {
 	}
 	s.nodes = slices.DeleteFunc(slices.Clone(s.nodes), func(n api.NodeStatus) bool { return n.ConvertOnly && n.Role != "voter" && n.Role != "leader" })
 	for _, look := range []func(healthInput) []api.Finding{
-		healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks,
+		healthInput.checkNetwork, healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks,
 		healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates,
 		healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize,
 		healthInput.checkZones, healthInput.checkRatings,
@@ -88,7 +91,7 @@ func IsUp(n api.NodeStatus) bool { return n.State == "alive" }
 
 // canConvert reports whether the scheduler may give tasks to a node, apart from its pause and hours.
 func canConvert(n api.NodeStatus) bool {
-	return IsUp(n) && n.Slots > 0 && n.Draining == "" && n.Disk == ""
+	return IsUp(n) && n.Unreachable == nil && n.Slots > 0 && n.Draining == "" && n.Disk == ""
 }
 
 // isExpected reports whether a node should be up: it was neither drained nor replaced.
@@ -117,13 +120,19 @@ func (s healthInput) checkQuorum() []api.Finding {
 		return nil
 	}
 	missing := s.names(func(n api.NodeStatus) bool {
-		return (n.Role == "voter" || n.Role == "leader") && (!IsUp(n) || n.Log == "halted")
+		return (n.Role == "voter" || n.Role == "leader") && (!IsUp(n) && n.Unreachable == nil || n.Log == "halted")
 	})
+	if s.hasNoNetwork() {
+		missing = nil // they may well be running
+	}
 	return []api.Finding{{Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters}}
 }
 
 // checkOffline reports nodes that do not respond.
 func (s healthInput) checkOffline() []api.Finding {
+	if s.hasNoNetwork() {
+		return nil
+	}
 	_, _, spare := s.quorumMargin()
 	files := s.fileSafety()
 	var all []api.Finding
@@ -132,7 +141,9 @@ func (s healthInput) checkOffline() []api.Finding {
 		{api.FoundOff, api.Risk, "left"},
 		{api.FoundSilent, api.Risk, "suspect"},
 	} {
-		found := s.findingFor(kind.kind, kind.level, func(n api.NodeStatus) bool { return n.State == kind.state && isExpected(n) })
+		found := s.findingFor(kind.kind, kind.level, func(n api.NodeStatus) bool {
+			return n.State == kind.state && isExpected(n) && n.Unreachable == nil
+		})
 		for _, f := range found {
 			f.For, f.Files, f.Edge = s.since(f.Nodes), files, spare == 0 && len(s.nodes) > 2
 			f.Cure = s.cure()
@@ -152,6 +163,14 @@ func (s healthInput) cure() string {
 		return ""
 	case voters == 2 && len(s.nodes) == 2:
 		return api.CureShrink
+	}
+	// Recovering loses changes and sets all other nodes aside. It is for a majority that seems to be lost.
+	voters, _, _ := s.quorumMargin()
+	lost := s.names(func(n api.NodeStatus) bool {
+		return (n.Role == "voter" || n.Role == "leader") && n.State == "dead" && n.Unreachable == nil && s.now.Sub(n.Since) >= recoverAfter
+	})
+	if voters-len(lost) > voters/2 {
+		return api.CureStart
 	}
 	return api.CureRecover
 }

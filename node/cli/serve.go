@@ -43,6 +43,7 @@ type serveCmd struct {
 	Rejoin          bool     `help:"Move the Raft log aside and fetch it from the other nodes again. Use this if it is damaged or the mesh was recovered on another node. The log stays in place until a node with a leader responds. The node keeps its id and its files, and does not vote until it has caught up. Use this flag for one start, and never on all nodes."`
 	SecretFile      string   `env:"MALLA_SECRET_FILE" placeholder:"FILE" help:"File with the mesh secret, readable only by its owner. You can set MALLA_SECRET instead. If neither is set, the node uses DIR/secret, where every node keeps a copy. If malla secret rotate has put a newer secret into the data directory, that one is used."`
 	NoStoreSecret   bool     `env:"MALLA_NO_STORE_SECRET" help:"Keep no copy of the secret in the data directory. The node then needs MALLA_SECRET or --secret-file at every start."`
+	NoDiscovery     bool     `env:"MALLA_NO_DISCOVERY" help:"Never look for lost nodes on the local network. If all nodes get new addresses, they then need --join."`
 	Voters          int      `default:"5" env:"MALLA_VOTERS" help:"Number of voting nodes, if there are enough: 1, 3, 5 or 7. The others keep a full copy of the state as standbys. Initial value for a new mesh; change it later with malla settings."`
 	Upgrade         string   `default:"finish" enum:"finish,hold" env:"MALLA_UPGRADE" help:"What to do once all nodes run a new version: finish enables its new features; hold waits, so that you can still downgrade. Give all nodes the same value. You can also change it with malla settings."`
 	RaftTiming      string   `default:"auto" enum:"auto,lan,wan,local" env:"MALLA_RAFT_TIMING" help:"Timeouts between nodes. auto: like lan, but longer and with less traffic while a node is far away. lan: the mesh replaces a dead leader in about a second; if the leader pauses for a quarter of a second, that may cause an election. wan: in three to seven seconds, for networks with latencies of hundreds of milliseconds. local: in half a second, for nodes on one machine that always has idle CPU cores. Give all nodes the same value."`
@@ -246,7 +247,7 @@ func (c serveCmd) config(version string) (node.Config, error) {
 	cfg := node.Defaults()
 	cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise, cfg.Data = c.HTTP, c.Gossip, c.Peer, c.Advertise, c.Data
 	cfg.TLSCert, cfg.TLSKey, cfg.Redirect, cfg.DLNA = c.TLSCert, c.TLSKey, c.Redirect, c.DLNA
-	cfg.JellyfinWeb, cfg.JellyfinHTTP = c.JellyfinWeb, c.JellyfinHTTP
+	cfg.JellyfinWeb, cfg.JellyfinHTTP, cfg.NoDiscovery = c.JellyfinWeb, c.JellyfinHTTP, c.NoDiscovery
 	cfg.TLSDomains, cfg.TLSEmail, cfg.TLSACME = trimmed(c.TLSDomain), c.TLSEmail, c.TLSACME
 	cfg.Timing.Network = node.Network(c.RaftTiming)
 	cfg.BootstrapExpect, cfg.Voters, cfg.SecretFile, cfg.Copies = c.BootstrapExpect, c.Voters, c.SecretFile, c.Copies

@@ -67,6 +67,8 @@ type HostConfig struct {
 	Audited func(*state.View, state.AuditEntry, ...slog.Attr) // logs a committed audit entry
 	Now     func() time.Time
 	Logger  *slog.Logger
+
+	Addresses func() []netip.AddrPort // of this node's peer port at the moment, the main one first
 }
 
 // A Host is a member's side of joining. It is safe for concurrent use.
@@ -84,11 +86,20 @@ func (h *Host) NewCode() joincode.Code {
 	mesh, _ := hex.DecodeString(secret.MeshID())
 	code := joincode.Code{Mesh: [4]byte(mesh), Key: [32]byte(secret.JoinKey())}
 	rand.Read(code.Token[:])
-	for _, m := range h.members() {
-		if addr, err := netip.ParseAddrPort(m.Peer); err == nil && len(code.Addresses) < joincode.MaxAddresses {
-			code.Addresses = append(code.Addresses, addr)
+	// This node's other addresses help a machine in another of its networks, and more than a stopped node.
+	own := h.cfg.Addresses()
+	var running, stopped []netip.AddrPort
+	for _, n := range h.cfg.State.View().Nodes() {
+		switch addr, err := netip.ParseAddrPort(n.Peer); {
+		case err != nil || n.ID == h.cfg.Self:
+		case h.cfg.Alive(n.ID):
+			running = append(running, addr)
+		default:
+			stopped = append(stopped, addr)
 		}
 	}
+	all := slices.Concat(own[:1], running, own[1:], stopped)
+	code.Addresses = all[:min(len(all), joincode.MaxAddresses)]
 	return code
 }
 

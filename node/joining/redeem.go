@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +23,8 @@ var ErrRefused = errors.New("create a new code with malla nodes invite")
 // A Welcome is what a mesh gives for a valid code.
 type Welcome struct {
 	Secret  transport.Secret
-	Members []Member
+	Members []Member   // the one that answered is first
+	From    netip.Addr // at which it answered
 }
 
 // Seeds returns the gossip addresses of the members that are running.
@@ -29,6 +32,11 @@ func (w Welcome) Seeds() (seeds []string) {
 	for _, m := range w.Members {
 		if m.Alive {
 			seeds = append(seeds, m.Gossip)
+		}
+	}
+	if len(w.Members) > 0 && w.From.IsValid() { // its main address may be in another network
+		if reached := netip.AddrPortFrom(w.From, uint16(portOf(w.Members[0].Gossip))).String(); !slices.Contains(seeds, reached) {
+			seeds = slices.Insert(seeds, 0, reached)
 		}
 	}
 	return seeds
@@ -57,6 +65,7 @@ func askAll(ctx context.Context, sockets transport.Sockets, code joincode.Code, 
 		w, err := ask(ctx, sockets, addr.String(), code, name)
 		switch answer, answered := errors.AsType[*state.Error](err); {
 		case err == nil:
+			w.From = addr.Addr()
 			return w, nil
 		case errors.Is(err, state.ErrJoinCode):
 			refusal = answer
@@ -116,5 +125,5 @@ func ask(ctx context.Context, sockets transport.Sockets, addr string, code joinc
 	if !code.IsFor(secret.MeshID()) {
 		return Welcome{}, transport.ErrNotPeer
 	}
-	return Welcome{secret, answer.Members}, nil
+	return Welcome{Secret: secret, Members: answer.Members}, nil
 }

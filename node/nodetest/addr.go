@@ -3,6 +3,7 @@ package nodetest
 import (
 	"context"
 	"net"
+	"net/netip"
 	"testing"
 
 	"malla/cluster/transport"
@@ -42,6 +43,12 @@ func (Listeners) ListenPacket(addr string) (net.PacketConn, error) {
 func (Listeners) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return transport.System{}.Dial(ctx, addr)
 }
+
+// Addresses implements [transport.Sockets].
+func (Listeners) Addresses() []netip.Addr { return transport.System{}.Addresses() }
+
+// Source implements [transport.Sockets].
+func (Listeners) Source(to netip.Addr) (netip.Addr, bool) { return transport.System{}.Source(to) }
 
 // ReserveAddr returns a loopback address that is reserved until the test ends; see package ports. It
 // is for other programs, and for nodes that keep their address across restarts.

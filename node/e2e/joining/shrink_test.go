@@ -100,7 +100,7 @@ func TestShrinkIsOnlyForTwoNodes(t *testing.T) {
 		two, three := m.serve("two", join(one.invite().Code)), m.serve("three", join(one.invite().Code))
 		two.Kill()
 		three.Kill()
-		advises(t, one.client(), "malla recover")
+		advises(t, one.client(), "start them again, or check the network")
 		refusesToShrink(t, one.shell(), api.Forced, "exactly two nodes")
 	})
 }

@@ -15,7 +15,6 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
-	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/tools/testmedia"
@@ -29,9 +28,7 @@ type home struct {
 }
 
 func newHome(t *testing.T, nodes int) *home {
-	m := nodetest.New(t, nodes, func(_ int, cfg *node.Config) { // like real nodes, they restart at the same addresses
-		cfg.Gossip, cfg.Peer = nodetest.ReserveAddr(t), nodetest.ReserveAddr(t)
-	})
+	m := nodetest.New(t, nodes)
 	h := &home{m.Node(0).User("ana"), t, m}
 	must(h.SavePreset(t.Context(), api.NewPreset{Name: "car", Format: "mp3"}))
 	return h

@@ -15,7 +15,7 @@ import { Button, filled, icon } from '../ui/components.js';
 
 /** @typedef {import('../ui/components.js').Children} Children */
 /**
- * @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number,
+ * @typedef {{kind: string, level: string, nodes?: string[], from?: string[], for_seconds?: number, left_seconds?: number, bytes?: number,
  *   count?: number, of?: number, files?: string, edge?: boolean, cure?: string, waits?: string, versions?: string[]}} Finding
  */
 
@@ -49,7 +49,7 @@ export function sentence(found, heard) {
   const key = 'found.' + kind;
   if (!has(`${key}.one`)) return `${kind} ${named(nodes)}`; // of a newer node
   const text = tn(key, count || nodes.length, {
-    nodes: named(nodes), count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions),
+    nodes: named(nodes), others: named(found.from ?? []), count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions),
   });
   const freeing = ['full', 'noroom'].includes(kind) && size > 0 && ` ${t('found.freeing', { size: bytes(size), left: long(left) })}`;
   return [filled(text, { time: h(Since, { from, heard }) }), risks(found), freeing];
@@ -64,13 +64,14 @@ function risks({ files = '', edge }) {
 /** The recommended action for a finding. @param {Finding} found */
 export function cure({ kind, nodes = [], waits, cure: instead }) {
   if (waits === 'uploads') return t('cure.stuck.uploads');
+  if (kind === 'stopped' && !nodes.length) return ''; // another finding names the cause
   const one = 'cure.' + (instead ?? kind);
   const key = nodes.length > 1 && has(`${one}.many`) ? `${one}.many` : one;
   return has(key) ? t(key, { nodes: named(nodes) }) : '';
 }
 
 /** Whether the mesh has the majority that it needs to remove a node. @param {Finding[]} findings */
-export const canRemoveNodes = (findings) => !findings.some((found) => found.cure);
+export const canRemoveNodes = (findings) => !findings.some((found) => found.cure || found.kind === 'stopped');
 
 /** The button for the recommended action, for administrators. @param {{found: Finding, canRemove: boolean, done: () => void}} props */
 function Action({ found: { kind, nodes = [] }, canRemove, done }) {
