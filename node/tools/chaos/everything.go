@@ -125,6 +125,7 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	}); err != nil {
 		return err
 	}
+	storm.say("while a majority could reach each other, writes paused for at most %.1f s", storm.longestPause.Seconds())
 	if err := storm.calm(ctx); err != nil {
 		return err
 	}

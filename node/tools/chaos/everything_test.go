@@ -32,7 +32,7 @@ func runEverything(t *testing.T, s settings) {
 	}
 	o := ordeals{
 		settings: s,
-		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:2]...)), longest: 3 * time.Second, outage: 10 * time.Second, calms: time.Minute,
+		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:3]...)), longest: 3 * time.Second, outage: 10 * time.Second, calms: time.Minute,
 	}
 	dir := t.TempDir()
 	if err := o.run(ctx, dir); err != nil {

@@ -20,6 +20,7 @@ var hardships = []nemesis{
 	{name: "bad lines to and from", needs: wires, undo: mended, strike: func(m *mesh.Mesh, s strikes) error {
 		return worsen(m, s.victims, mesh.Line{Loss: 0.05 + 0.45*s.force})
 	}},
+	{name: "a restart at a new address of", needs: wires, strike: each((*mesh.Mesh).Move), undo: func(*mesh.Mesh, strikes) error { return nil }},
 	{name: "a jump of the clock of", needs: ails, undo: sound, strike: func(m *mesh.Mesh, s strikes) error {
 		return ail(m, s.victims, faultinject.Ailment{Clock: jump(s.force)})
 	}},

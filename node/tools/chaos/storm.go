@@ -26,6 +26,8 @@ type storm struct {
 	look   func(ctx context.Context, nodes []int) (wait func()) // clients that ask nodes which are about to be halted, or to go on; nil: none
 	book   *ledger                                              // of people who change something all the time; nil: there are none
 	calms  time.Duration                                        // within which all nodes are ready afterwards
+
+	longestPause time.Duration // see [storm.wait]
 }
 
 func (s *storm) say(format string, args ...any) {
@@ -81,7 +83,7 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 			s.book.struck.Add(int64(len(b.victims)))
 		}
 	}
-	whole := retry.Sleep(playing, r.lasts)
+	whole := s.wait(playing, r)
 	if whole && (r.lasts > stuck || r.outage) {
 		s.judge(ctx, r)
 	}

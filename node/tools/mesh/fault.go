@@ -1,7 +1,9 @@
 package mesh
 
 import (
+	"errors"
 	"fmt"
+	"net/netip"
 
 	"malla/node/process"
 )
@@ -30,6 +32,27 @@ func (m *Mesh) Continue(i int) {
 	if pid := m.PID(i); pid != 0 {
 		process.Resume(pid)
 	}
+}
+
+// Move kills the node and starts it with other ports for the mesh. Its API stays where it is. It
+// requires [Config.Wired].
+func (m *Mesh) Move(i int) error {
+	if m.wires == nil {
+		return fmt.Errorf("move %s: %w", m.Name(i), ErrTogether)
+	}
+	addrs, err := m.reserved.Addrs(2)
+	if err = errors.Join(err, m.Kill(i)); err != nil {
+		return err
+	}
+	at := nodePorts{netip.MustParseAddrPort(addrs[0]).Port(), netip.MustParseAddrPort(addrs[1]).Port()}
+	if err := m.wires.listen(i, at); err != nil {
+		return err
+	}
+	n := m.nodes[i]
+	m.seeds.Lock()
+	n.seed, n.gossip, n.peer = addrs[0], inner(at.gossip).String(), inner(at.peer).String()
+	m.seeds.Unlock()
+	return m.Restart(i)
 }
 
 // A cable is what carries messages between nodes, and can lose them.

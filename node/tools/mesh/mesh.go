@@ -3,7 +3,7 @@
 //
 // All nodes get the same command line, with the addresses of all nodes and the size of the mesh.
 // The addresses are on 127.0.0.1, or in separate networks that can be disconnected, and stay the
-// same across restarts. All data directories and logs are in one directory, which Close removes.
+// same across restarts unless a node is moved. All data directories and logs are in one directory, which Close removes.
 package mesh
 
 import (
@@ -60,6 +60,7 @@ type Mesh struct {
 	wires    *wires   // nil unless their traffic is proxied
 	callers  callers
 	reserved ports.Set
+	seeds    sync.Mutex // guards the seed of every node
 }
 
 // node is one process, or the place of one that was killed.
@@ -321,6 +322,8 @@ func (m *Mesh) joining(i int) []string {
 	if len(m.nodes) == 1 {
 		return nil
 	}
+	m.seeds.Lock()
+	defer m.seeds.Unlock()
 	var all []string
 	for _, n := range m.nodes[:m.Len()] {
 		all = append(all, n.seed)

@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -25,14 +26,12 @@ type Line struct {
 // without network namespaces. Each node listens on [inside] and tells the
 // others the same port on 127.0.0.1, where we listen and pass everything on.
 type wires struct {
-	ports  []nodePorts
 	caller func(*net.TCPConn) int // which node has made a connection; -1: none
 
-	gossip []*net.UDPConn // node -> where the others send their packets to
-	ends   []io.Closer
-	done   sync.WaitGroup
+	done sync.WaitGroup
 
 	mu      sync.Mutex      // guards the fields below
+	ends    []*end          // node -> where the others reach it
 	lines   map[[2]int]Line // from, to -> those that are bad
 	changed chan struct{}   // closed when lines change, or all ends
 	streams map[*stream]bool
@@ -65,26 +64,64 @@ type nodePorts struct{ gossip, peer uint16 }
 
 // newWires begins to listen. Lines are good until set is called.
 func newWires(ports []nodePorts, caller func(*net.TCPConn) int) (*wires, error) {
-	w := &wires{ports: ports, caller: caller, lines: map[[2]int]Line{}, changed: make(chan struct{}), streams: map[*stream]bool{}}
-	for _, p := range ports {
-		packets, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(outer(p.gossip)))
-		if err != nil {
-			return nil, errors.Join(err, w.close())
-		}
-		w.gossip, w.ends = append(w.gossip, packets), append(w.ends, packets)
-	}
+	w := &wires{ends: make([]*end, len(ports)), caller: caller, lines: map[[2]int]Line{}, changed: make(chan struct{}), streams: map[*stream]bool{}}
 	for i, p := range ports {
-		w.done.Go(func() { w.deliver(i) })
-		for _, port := range []uint16{p.gossip, p.peer} {
-			l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(outer(port)))
-			if err != nil {
-				return nil, errors.Join(err, w.close())
-			}
-			w.ends = append(w.ends, l)
-			w.done.Go(func() { w.accept(l, i, port) })
+		if err := w.listen(i, p); err != nil {
+			return nil, errors.Join(err, w.close())
 		}
 	}
 	return w, nil
+}
+
+// An end is where the other nodes reach one.
+type end struct {
+	nodePorts
+	packets *net.UDPConn
+	sockets []io.Closer
+}
+
+func (e *end) close() error {
+	var errs []error
+	for _, s := range e.sockets {
+		errs = append(errs, s.Close())
+	}
+	return errors.Join(errs...)
+}
+
+// listen makes a node reachable at these ports, and no longer at its earlier ones.
+func (w *wires) listen(i int, p nodePorts) error {
+	packets, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(outer(p.gossip)))
+	if err != nil {
+		return err
+	}
+	e := &end{nodePorts: p, packets: packets, sockets: []io.Closer{packets}}
+	w.done.Go(func() { w.deliver(i, e) })
+	for _, port := range []uint16{p.gossip, p.peer} {
+		l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(outer(port)))
+		if err != nil {
+			return errors.Join(err, e.close())
+		}
+		e.sockets = append(e.sockets, l)
+		w.done.Go(func() { w.accept(l, i, port) })
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ends[i], e = e, w.ends[i]; e != nil {
+		return e.close()
+	}
+	return nil
+}
+
+// sender returns the node that sends packets from an address, and its end, or -1.
+func (w *wires) sender(from netip.AddrPort) (int, *end) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for i, e := range w.ends {
+		if e != nil && from == inner(e.gossip) {
+			return i, e
+		}
+	}
+	return -1, nil
 }
 
 func outer(port uint16) netip.AddrPort {
@@ -149,7 +186,7 @@ func (w *wires) heal(i int) error {
 }
 
 func (w *wires) all() (nodes []int) {
-	for i := range w.ports {
+	for i := range len(w.ends) {
 		nodes = append(nodes, i)
 	}
 	return nodes
@@ -157,42 +194,40 @@ func (w *wires) all() (nodes []int) {
 
 // deliver passes the packets on that are sent to one node. They come from where
 // the sender says that it is, as they would without us.
-func (w *wires) deliver(to int) {
+func (w *wires) deliver(to int, at *end) {
 	packet := make([]byte, 64<<10)
 	for {
-		n, from, err := w.gossip[to].ReadFromUDPAddrPort(packet)
+		n, from, err := at.packets.ReadFromUDPAddrPort(packet)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err != nil {
 			continue // a node that is down refuses what it was sent
 		}
-		sender, as := -1, w.gossip[to]
-		for i, p := range w.ports {
-			if from == inner(p.gossip) {
-				sender, as = i, w.gossip[i]
-			}
-		}
+		sender, source := w.sender(from)
+		as := cmp.Or(source, at).packets
 		l, _ := w.line(sender, to)
 		if l.Cut || rand.Float64() < l.Loss {
 			continue
 		}
 		if l.Delay == 0 {
-			as.WriteToUDPAddrPort(packet[:n], inner(w.ports[to].gossip)) // may be lost, as any packet
+			as.WriteToUDPAddrPort(packet[:n], inner(at.gossip)) // may be lost, as any packet
 			continue
 		}
 		late := append([]byte(nil), packet[:n]...)
-		time.AfterFunc(l.Delay, func() { as.WriteToUDPAddrPort(late, inner(w.ports[to].gossip)) })
+		time.AfterFunc(l.Delay, func() { as.WriteToUDPAddrPort(late, inner(at.gossip)) })
 	}
 }
 
 // close ends all connections, and returns when nothing is carried any more.
 func (w *wires) close() error {
 	var errs []error
-	for _, end := range w.ends {
-		errs = append(errs, end.Close())
-	}
 	w.mu.Lock()
+	for _, e := range w.ends {
+		if e != nil {
+			errs = append(errs, e.close())
+		}
+	}
 	w.closed = true
 	for s := range w.streams {
 		s.end()
