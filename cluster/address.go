@@ -93,16 +93,25 @@ func detectAddress(sockets transport.Sockets, others []netip.Addr) (ip netip.Add
 			break
 		}
 	}
-	routed = ip.IsValid() || remote == 0
+	has := addressesIn(sockets.Addresses())
+	routed = remote == 0 || ip.IsValid() && len(has) > 0 // a link that is down keeps its routes
 	for _, other := range outside {
 		if !ip.IsValid() {
 			ip, _ = sockets.Source(other)
 		}
 	}
 	if !ip.IsValid() {
-		ip = cmp.Or(append(sockets.Addresses(), loopback)...)
+		ip = cmp.Or(append(has, loopback)...)
 	}
 	return ip, routed
+}
+
+// addressesIn returns the addresses without the lengths of their networks.
+func addressesIn(prefixes []netip.Prefix) (ips []netip.Addr) {
+	for _, p := range prefixes {
+		ips = append(ips, p.Addr())
+	}
+	return ips
 }
 
 // isOwnAddress reports whether this machine has that address at the moment.

@@ -18,6 +18,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -183,7 +184,7 @@ func New(cfg Config) (*Cluster, error) {
 	c.rotation = &rotation{leaderClient: c.leaderClient, mu: newSlowLock(), lost: map[string]time.Time{}}
 	c.membership = &membership{leaderClient: c.leaderClient, changes: newSlowLock()}
 	c.voterManager = newVoterManager(c.membership)
-	c.memberCheck = &memberCheck{leaderClient: c.leaderClient, members: c.membership}
+	c.memberCheck = &memberCheck{leaderClient: c.leaderClient, members: c.membership, run: rand.Text()}
 	c.joiner = &joiner{leaderClient: c.leaderClient, members: c.membership, memberCheck: c.memberCheck}
 	c.registerHandlers()
 	return c, nil

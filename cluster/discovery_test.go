@@ -88,3 +88,14 @@ func TestDiscoveryIsOffOnLoopback(t *testing.T) {
 		}
 	}
 }
+
+func TestDiscoveryIsNamedIfItCannotWork(t *testing.T) {
+	inHome(t, func(t *testing.T, h *home) {
+		h.noDiscovery = true
+		nodes := h.up(3)
+		for i, n := range nodes {
+			h.net.SetAddresses(n.name, lan(60+i))
+		}
+		nodes[0].says("new address", "UDP port 1900", "--join 192.168.77.60:7946")
+	})
+}

@@ -34,7 +34,7 @@ func (h *home) machine(name string, addresses ...string) *node {
 	if len(h.nodes) > 0 {
 		first := h.nodes[0]
 		ips := h.net.Host(first.name).Addresses()
-		seeds = []string{hostPort(ips[len(ips)-1], uint16(h.ports[first]))}
+		seeds = []string{hostPort(ips[len(ips)-1].Addr(), uint16(h.ports[first]))}
 	}
 	n := h.add(name)
 	h.net.SetAddresses(name, addresses...)
@@ -74,7 +74,7 @@ func (h *home) whole() error {
 			i := slices.IndexFunc(members, func(m Member) bool { return m.ID == other.id() })
 			rec, _ := n.state.View().Node(other.id())
 			switch {
-			case !slices.Contains(h.net.Host(other.name).Addresses(), ipOf(addr)):
+			case !slices.Contains(addressesIn(h.net.Host(other.name).Addresses()), ipOf(addr)):
 				return fmt.Errorf("%s advertises %s", other.name, addr)
 			case i < 0:
 				return fmt.Errorf("%s does not know %s", n.name, other.name)

@@ -286,10 +286,10 @@ func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why str
 	defer cancel()
 	_, err = e.call(ctx, through, pathJoin, body)
 	if refusal, ok := errors.AsType[*state.Error](err); ok && refusal.Field == dialBackField {
-		if before := e.joinRefusal.Swap(&refusal.Msg); before == nil {
+		if before := e.joinRefusal.Swap(&refusal.Msg); before == nil || *before != refusal.Msg {
 			e.log.Warn("this node cannot join: " + refusal.Msg)
 		}
-		return refusal.Msg, nil
+		return "", nil
 	} else if err == nil {
 		e.joinRefusal.Store(nil)
 	}

@@ -117,8 +117,11 @@ func (s *localNode) isAlive(id state.NodeID) bool {
 }
 
 // canAck reports whether a node can acknowledge entries, as far as this node knows: it is alive and
-// its log is writable.
+// can be reached, and its log is writable.
 func (s *localNode) canAck(id state.NodeID) bool {
+	if s.lacksLog(id) {
+		return false
+	}
 	if id == s.cfg.ID {
 		return s.Halted() == nil
 	}

@@ -32,7 +32,7 @@ func lowerLevel(level hclog.Level) slog.Level {
 // [voterManager.logFaultTolerance] report the condition once instead.
 var noisyMessages = map[string]bool{
 	"failed to heartbeat to": true, "failed to appendEntries to": true, "failed to contact": true, "failed to make requestVote RPC": true,
-	"Election timeout reached, restarting election": true,
+	"Election timeout reached, restarting election": true, "rejecting pre-vote request since we have a leader": true, "failed to decode incoming command": true,
 }
 
 // slogSink forwards Raft's log messages to slog.
@@ -69,7 +69,10 @@ func newStdLog(l *slog.Logger) *log.Logger {
 }
 
 // routineMessages are what memberlist logs when a node moves or a port is checked. They are logged at debug level.
-var routineMessages = []string{"Conflicting address for", errOutdated.Error(), "Got ping for unexpected node", "stream label header: EOF", "network is unreachable"}
+var routineMessages = []string{
+	"Conflicting address for", errOutdated.Error(), "Got ping for unexpected node", "stream label header: EOF", `unacceptable label ""`,
+	"network is unreachable",
+}
 
 type memberlistWriter struct {
 	log   *slog.Logger

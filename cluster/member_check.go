@@ -17,6 +17,7 @@ import (
 type memberCheck struct {
 	*leaderClient
 	members *membership
+	run     string // see [processInfo]
 }
 
 // watch stops this node when it learns that it was removed or that another process has its ID. It

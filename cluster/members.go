@@ -50,7 +50,9 @@ type Member struct {
 	Connection Connection // from this node
 
 	UnreachableFrom []string // names of the nodes that hear it but cannot connect to it
-	// CutOff means that it must get no work: it and the leader cannot reach each other, this node
+	// Isolated means that it and the leader cannot reach each other or, without a leader, that any node cannot reach it.
+	Isolated bool
+	// CutOff means that it must get no work from this node: it is isolated, this node
 	// cannot reach it, or, as only the leader knows, it does not follow the log.
 	CutOff bool
 }
@@ -65,6 +67,7 @@ type peer struct {
 	load   Load
 	loadAt time.Time
 
+	probed     string    // the gossip address that memberlist last accepted
 	heardAt    time.Time // its last sign of life while it is [peer.unprobed]; zero otherwise
 	connection Connection
 	route      route
@@ -99,7 +102,7 @@ func (t *peerTable) markAlive(id state.NodeID, m meta, gossip string) {
 		p.state, p.since = Alive, time.Now()
 	}
 	p.setMeta(m, gossip)
-	p.heardAt = time.Time{}
+	p.probed, p.heardAt = gossip, time.Time{}
 	t.mu.Unlock()
 	t.changed.notify()
 }

@@ -41,6 +41,7 @@ type meta struct {
 	forced     bool   // meshes of older generations must stop; see [recoveryClaim]
 	builds     uint64 // see [Cluster.SetBuilds]
 
+	revision  uint32                // counts the changes; it orders them while memberlist ignores a node that has moved
 	others    [maxOthers]netip.Addr // its other IPv4 addresses, then zero values
 	unreached [maxUnreached]shortID // running nodes that it cannot reach, then zero values
 }
@@ -60,12 +61,12 @@ const (
 	flagForced
 	flagPatient
 	flagBuilds // the builds follow the generation
-	flagLists  // the other addresses and the unreached nodes follow the builds
+	flagLists  // the revision, the other addresses and the unreached nodes follow the builds
 )
 
 // encode returns the wire format: version (1 byte), flags (1), expect (1), epoch (8), ports (2+2),
 // the strings, each prefixed with a length byte, then the generation (8) and the builds (8), each unless it is 0.
-// Last, unless both are empty, come the other addresses and the unreached nodes: a count (1), and 4 bytes for each.
+// Last, unless all are empty, come the revision (4), the other addresses and the unreached nodes: a count (1), and 4 bytes for each.
 func (m meta) encode() []byte {
 	var flags byte
 	if m.joined {
@@ -93,7 +94,7 @@ func (m meta) encode() []byte {
 	for _, id := range distinct(m.unreached[:]) {
 		lists[1] = append(lists[1], id[:]...)
 	}
-	if len(lists[0])+len(lists[1]) > 0 {
+	if len(lists[0])+len(lists[1]) > 0 || m.revision != 0 {
 		flags |= flagLists
 	}
 	out := []byte{metaVersion, flags, m.expect}
@@ -109,8 +110,9 @@ func (m meta) encode() []byte {
 			out = binary.BigEndian.AppendUint64(out, number)
 		}
 	}
-	for _, list := range lists {
-		if flags&flagLists != 0 {
+	if flags&flagLists != 0 {
+		out = binary.BigEndian.AppendUint32(out, m.revision)
+		for _, list := range lists {
 			out = append(append(out, byte(len(list)/4)), list...)
 		}
 	}
@@ -179,8 +181,12 @@ func decodeMeta(id string, in []byte) (meta, error) {
 	return m, nil
 }
 
-// decodeLists reads the other addresses and the unreached nodes, and reports whether they are complete.
+// decodeLists reads the revision, the other addresses and the unreached nodes, and reports whether they are complete.
 func (m *meta) decodeLists(in []byte) bool {
+	if len(in) < 4 {
+		return false
+	}
+	m.revision, in = binary.BigEndian.Uint32(in), in[4:]
 	var lists [2][]byte
 	for i := range lists {
 		if len(in) == 0 || len(in) < 1+4*int(in[0]) {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"malla/cluster/state"
@@ -17,22 +18,26 @@ var errOutdated = errors.New("the node has a newer address")
 // dialing the wrong address fails safely. While the node is alive, addresses from earlier epochs are
 // refused: they come from nodes with stale information.
 func (t *peerTable) updateAddress(id state.NodeID, m meta, gossip string) (err error) {
-	moved := false
+	news := false
 	t.update(id, func(p *peer) {
 		switch {
-		case gossip == p.gossip && !p.unprobed(): // memberlist reports what else is new
+		case gossip == p.gossip && gossip == p.probed && !p.unprobed(): // memberlist reports what else is new
+		case gossip == p.gossip && m.epoch == p.meta.epoch && m.revision > p.meta.revision:
+			p.setMeta(m, gossip)
+			news = true
 		case m.epoch > p.meta.epoch:
 			p.setMeta(m, gossip)
 			if p.state != Alive {
 				p.state, p.since, p.heardAt = Alive, time.Now(), time.Now()
 			}
 			p.heard()
-			moved = true
+			news = true
+		case ipOf(gossip) == p.route.via && !slices.Contains(p.announced(), p.route.via): // the newer address was that of a copy
 		case m.epoch < p.meta.epoch && p.state == Alive && gossip != p.gossip:
 			err = errOutdated
 		}
 	})
-	if moved {
+	if news {
 		t.changed.notify()
 	}
 	return err

@@ -72,6 +72,12 @@ func (a *arrivals) record(local netip.Addr) {
 	a.at[local] = arrival{seen.first, now}
 }
 
+func (a *arrivals) forget() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	clear(a.at)
+}
+
 // instead returns the address that the others use because they cannot reach main, which they try
 // first, or else the zero value.
 func (a *arrivals) instead(main netip.Addr) netip.Addr {
@@ -94,59 +100,125 @@ func (g *gossip) accepted(id string, local, remote netip.Addr) {
 	if local != remote && !local.IsLoopback() {
 		g.arrivals.record(local)
 	}
-	g.table.update(state.NodeID(id), func(p *peer) { p.route.caller = remote })
+	g.table.update(state.NodeID(id), func(p *peer) {
+		p.route.due = p.route.due || p.route.caller.IsValid() && p.route.caller != remote
+		p.route.caller = remote
+	})
 }
 
-// chooseAddress returns the address that this node should advertise if none is configured, given the one
-// from [detectAddress]. While nodes on other machines are in touch, it keeps an address that works: two
-// nodes that followed each other's choice might never settle.
-func (g *gossip) chooseAddress(detected netip.Addr) netip.Addr {
-	current := g.mainIP()
-	inTouch := slices.ContainsFunc(g.table.livePeers(), func(p peer) bool { return !isOwnAddress(g.sockets, ipOf(p.gossip)) })
-	if !inTouch || current.IsLoopback() || !isOwnAddress(g.sockets, current) {
+// An addressWatcher follows changes of this machine's addresses.
+type addressWatcher struct {
+	*localNode
+	has      []netip.Prefix // at the last look
+	shunned  netip.Addr     // which the other nodes could not reach, since has last changed
+	lookedUp time.Time      // when the name in Config.Advertise was last resolved
+}
+
+// watchAddress runs an [addressWatcher] until ctx ends.
+func (s *localNode) watchAddress(ctx context.Context) {
+	w := addressWatcher{localNode: s, has: s.gossip.sockets.Addresses()}
+	w.warnIfOutdated()
+	for !s.gossip.onLoopback() {
+		if err := w.look(ctx); err != nil {
+			s.fail(err)
+			return
+		}
+		if !retry.Sleep(ctx, 2*s.cfg.Timing.Probe) {
+			return
+		}
+	}
+}
+
+// look reacts to what has changed since the last look.
+func (w *addressWatcher) look(ctx context.Context) error {
+	g := w.gossip
+	before, had := g.mainIP(), w.has
+	w.has = g.sockets.Addresses()
+	changed := !slices.Equal(had, w.has)
+	if changed {
+		w.shunned, w.lookedUp = netip.Addr{}, time.Time{}
+		w.warnIfOutdated()
+	}
+	detected, routed := detectAddress(g.sockets, ipsOf(slices.Concat(g.known.addresses(), g.seeds)))
+	g.noNetwork.Store(!routed)
+	ip := before
+	if g.detects() {
+		ip = w.choose(detected)
+	} else if g.localMeta().host != "" && time.Since(w.lookedUp) > lookupEvery {
+		if found, err := resolveHost(ctx, w.cfg.Advertise, ip); err == nil {
+			ip = found
+		}
+		w.lookedUp = time.Now()
+	}
+	if err := g.advertise(ip, w.has); err != nil || !changed && ip == before {
+		return err
+	}
+	for _, old := range append(addressesIn(had), before) {
+		if !isOwnAddress(g.sockets, old) {
+			w.cfg.Link.DisconnectAt(old)
+		}
+	}
+	if ip != before {
+		w.cfg.Link.ResetConnections() // those that still work may be on the slower line
+	}
+	g.table.doubtRoutes()
+	g.networkChanged.notify()
+	g.hurry()
+	return nil
+}
+
+// choose returns the address that this node should advertise if none is configured, given the one from
+// [detectAddress]. While nodes on other machines are in touch, it leaves an address that works only for
+// one that this machine prefers: two nodes that followed each other's choice might never settle.
+func (w *addressWatcher) choose(detected netip.Addr) netip.Addr {
+	g := w.gossip
+	current, live := g.mainIP(), g.table.livePeers()
+	isRemote := func(p peer) bool { return !isOwnAddress(g.sockets, ipOf(p.gossip)) }
+	if !slices.ContainsFunc(live, isRemote) || current.IsLoopback() || !isOwnAddress(g.sockets, current) {
 		return detected
 	}
 	if used := g.arrivals.instead(current); used.IsValid() && isOwnAddress(g.sockets, used) {
+		w.shunned = current
 		return used
+	}
+	for _, network := range w.has {
+		if ip := w.addressToward(live, network); ip.IsValid() && ip != w.shunned {
+			if ip != current {
+				g.arrivals.forget() // the others must show that they reach it
+			}
+			return ip
+		}
+		if network.Contains(current) {
+			break
+		}
 	}
 	return current
 }
 
-// watchAddress follows changes of this machine's addresses until ctx ends.
-func (s *localNode) watchAddress(ctx context.Context) {
-	g := s.gossip
-	var had []netip.Addr
-	var lookedUp time.Time
-	for !g.onLoopback() {
-		before, has := g.mainIP(), g.sockets.Addresses()
-		detected, routed := detectAddress(g.sockets, ipsOf(slices.Concat(g.known.addresses(), g.seeds)))
-		g.noNetwork.Store(!routed)
-		ip := before
-		switch {
-		case g.detects():
-			ip = g.chooseAddress(detected)
-		case g.localMeta().host != "" && (time.Since(lookedUp) > lookupEvery || !slices.Equal(had, has)):
-			if found, err := resolveHost(ctx, s.cfg.Advertise, ip); err == nil {
-				ip = found
+// addressToward returns the address from which this machine reaches one of the nodes within a network,
+// or the zero value. Of a cable and Wi-Fi in one network, the system's routes choose the better one.
+func (w *addressWatcher) addressToward(nodes []peer, network netip.Prefix) netip.Addr {
+	own := addressesIn(w.has)
+	for _, p := range nodes {
+		for _, ip := range p.announced() {
+			if !network.Contains(ip) || slices.Contains(own, ip) {
+				continue
 			}
-			lookedUp = time.Now()
-		}
-		for _, old := range append(had, before) {
-			if (ip != before || !slices.Equal(had, has)) && !isOwnAddress(g.sockets, old) {
-				s.cfg.Link.DisconnectAt(old)
+			if source, _ := w.gossip.sockets.Source(ip); network.Contains(source) && slices.Contains(own, source) {
+				return source
 			}
 		}
-		if err := g.advertise(ip, has); err != nil {
-			s.fail(err)
-			return
-		}
-		if had != nil && !slices.Equal(had, has) || ip != before {
-			g.networkChanged.notify()
-			g.hurry()
-		}
-		if had = append([]netip.Addr{}, has...); !retry.Sleep(ctx, 2*s.cfg.Timing.Probe) {
-			return
-		}
+	}
+	return netip.Addr{}
+}
+
+// warnIfOutdated logs if the machine has another address in the network of the configured one. An
+// address in a different network may well be forwarded to it.
+func (w *addressWatcher) warnIfOutdated() {
+	ip, _ := netip.ParseAddr(w.cfg.Advertise)
+	if i := slices.IndexFunc(w.has, func(p netip.Prefix) bool { return p.Contains(ip) }); i >= 0 && !isOwnAddress(w.gossip.sockets, ip) {
+		w.log.Warn(`this machine does not have the address in --advertise: unless that is forwarded here, start the node once with --advertise ""`,
+			"advertise", ip, "address", w.has[i].Addr())
 	}
 }
 
@@ -160,15 +232,15 @@ func (g *gossip) onLoopback() bool {
 }
 
 // otherAddresses returns the hints that this node gossips beside its main address.
-func (g *gossip) otherAddresses(main netip.Addr, has []netip.Addr) (others [maxOthers]netip.Addr) {
+func (g *gossip) otherAddresses(main netip.Addr, has []netip.Prefix) (others [maxOthers]netip.Addr) {
 	if g.detects() {
-		copy(others[:], slices.DeleteFunc(slices.Clone(has), func(ip netip.Addr) bool { return ip == main || !ip.Is4() }))
+		copy(others[:], slices.DeleteFunc(addressesIn(has), func(ip netip.Addr) bool { return ip == main || !ip.Is4() }))
 	}
 	return others
 }
 
 // advertise makes ip the main address of a machine that has the addresses has.
-func (g *gossip) advertise(ip netip.Addr, has []netip.Addr) error {
+func (g *gossip) advertise(ip netip.Addr, has []netip.Prefix) error {
 	g.updateMeta(func(m *meta) { m.others = g.otherAddresses(ip, has) })
 	before := g.mainIP()
 	if ip == before {
@@ -186,6 +258,14 @@ func (s *localNode) PeerAddrs() (all []netip.AddrPort) {
 		all = append(all, netip.AddrPortFrom(ip, self.meta.peerPort))
 	}
 	return all
+}
+
+// IsLostAfterMove reports whether this node has had no leader since its address changed, and no other
+// node is in touch. If they have all moved, only discovery can bring them together.
+func (s *localNode) IsLostAfterMove() bool {
+	record, member := s.cfg.State.View().Node(s.cfg.ID)
+	_, led := s.Leader()
+	return member && !led && !s.HasNoNetwork() && ipOf(record.Gossip) != s.gossip.mainIP() && s.gossip.table.count() == 1
 }
 
 // HasNoNetwork reports whether this machine has no route to any other node.

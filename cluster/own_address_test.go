@@ -86,6 +86,43 @@ func TestAddressIsNotNeededIfAnotherOneWorks(t *testing.T) {
 			}
 		}
 		h.awaitWhole()
+
+		h.net.SetAddresses("laptop", lan(12), "100.64.0.3/10")
+		poll.Until(t, "the laptop is back in the home network", func() error { return h.advertise("192.168.77.") })
+		h.awaitWhole()
+		poll.UntilTrue(t, "it is probed there, although the VPN still works", func() bool { return nodes[0].probes(nodes[2].id()) == "192.168.77.12:7946" })
+	})
+}
+
+func TestAddressOfTheCableReturnsAfterWiFi(t *testing.T) {
+	inHome(t, func(t *testing.T, h *home) {
+		laptop := h.up(3)[2]
+		for _, addresses := range [][]string{{lan(40)}, {lan(12), lan(40)}} {
+			h.net.SetAddresses("laptop", addresses...)
+			poll.UntilTrue(t, "it advertises "+addresses[0], func() bool { return laptop.c.gossip.mainIP() == netip.MustParsePrefix(addresses[0]).Addr() })
+			h.awaitWhole()
+		}
+	})
+}
+
+func TestAddressSettlesIfTwoHomesUseTheSameNumbers(t *testing.T) {
+	inHome(t, func(t *testing.T, h *home) {
+		madrid := h.machine("madrid", "100.64.0.1/10")
+		h.start(madrid)
+		madrid.ready()
+		h.start(h.machine("lima", "100.64.0.2/10"))
+		h.awaitWhole()
+		// Each takes the other's home address for a neighbour's, but nobody answers there.
+		h.net.SetAddresses("madrid", "192.168.1.10/24", "100.64.0.1/10")
+		h.net.SetAddresses("lima", "192.168.1.11/24", "100.64.0.2/10")
+		h.net.Hide("192.168.1.10", "192.168.1.11")
+		<-time.After(time.Minute)
+		epoch := madrid.c.gossip.localMeta().epoch
+		<-time.After(5 * time.Minute)
+		if err := h.advertise("100.64."); err != nil || madrid.c.gossip.localMeta().epoch != epoch {
+			t.Errorf("got %v and %d more epochs, want the addresses of the VPN for good", err, madrid.c.gossip.localMeta().epoch-epoch)
+		}
+		h.awaitWhole()
 	})
 }
 
@@ -116,4 +153,18 @@ func TestEpochGrowsAlthoughTheClockWentBack(t *testing.T) {
 			t.Errorf("at the time %d: got %d, want %d", c[0], got, c[1])
 		}
 	}
+}
+
+func TestAddressOfACopyDoesNotOutliveIt(t *testing.T) {
+	inHome(t, func(t *testing.T, h *home) {
+		nodes := h.up(3)
+		claim := nodes[1].c.gossip.localMeta()
+		claim.epoch += uint64(time.Hour.Milliseconds())
+		for _, n := range except(nodes, nodes[1]) {
+			if err := n.c.gossip.table.updateAddress(claim.id, claim, "192.168.77.99:7946"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		h.awaitWhole()
+	})
 }

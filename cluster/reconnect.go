@@ -24,6 +24,9 @@ func (g *gossip) reconnect(ctx context.Context) {
 	var trying sync.Map // addresses with an attempt in progress; one that is silent must not delay the others
 	contact := func(addrs []string, done *sync.WaitGroup) {
 		for _, addr := range addrs {
+			if ip := ipOf(addr); g.detects() && g.mainIP().IsLoopback() && ip.IsValid() && !ip.IsLoopback() {
+				continue // if the network has just come up, they must not learn this address
+			}
 			if _, busy := trying.LoadOrStore(addr, true); !busy {
 				done.Go(func() { defer trying.Delete(addr); g.join([]string{addr}) })
 			}
@@ -63,7 +66,7 @@ func (g *gossip) reconnect(ctx context.Context) {
 			case addr := <-g.found:
 				contact([]string{addr}, &contacts)
 			case <-changed:
-				waits = g.table.count() >= count
+				waits = len(g.missing()) == 0
 			case <-g.hurried:
 				waits = false
 			case <-next:

@@ -30,6 +30,7 @@ type route struct {
 	checked  time.Time  // when the last check ended; zero if there was none
 	failedAt time.Time  // when checks began to fail; zero if the last one passed
 	ackAt    time.Time  // when it last answered a ping
+	blocked  bool       // the last check failed, although the node had been heard since an earlier failure
 	due      bool       // it has moved, or dialing it has failed
 	busy     bool       // a check is running
 }
@@ -58,13 +59,17 @@ func (g *gossip) hostsOf(p peer) []netip.Addr {
 	return distinct(slices.Concat(p.announced()[:1], []netip.Addr{p.route.via}, p.announced(), []netip.Addr{p.route.caller}, ipsOf(saved.addresses())))
 }
 
-// redirect sends memberlist's traffic for a node's main address to the one that works. An outdated
-// address stays, because memberlist accepts the new one only after the old one has failed.
-func (g *gossip) redirect(a memberlist.Address) memberlist.Address {
-	if p, ok := g.table.get(state.NodeID(a.Name)); ok && p.gossip == a.Addr && p.route.via.IsValid() {
+// redirect sends memberlist's traffic for a node's main address to the one that works. It returns an
+// error for the address that a node has moved from. That may still answer, but memberlist accepts the
+// new one only after the old one has failed.
+func (g *gossip) redirect(a memberlist.Address) (memberlist.Address, error) {
+	switch p, _ := g.table.get(state.NodeID(a.Name)); {
+	case a.Addr == p.gossip && p.route.via.IsValid():
 		a.Addr = hostPort(p.route.via, p.gossipPort())
+	case a.Addr != p.gossip && a.Addr == p.probed && p.state == Alive:
+		return a, errOutdated
 	}
-	return a
+	return a, nil
 }
 
 // A checkResult says whether and where a node can be reached.
@@ -194,7 +199,7 @@ func (s *localNode) checkRoute(ctx context.Context, p peer) {
 		if r.host.IsValid() {
 			now.route.via = r.host
 		}
-		if r.passed() {
+		if now.route.blocked = !r.passed() && p.heardSinceFailure(); r.passed() {
 			now.route.failedAt = time.Time{}
 		} else if now.route.failedAt.IsZero() {
 			now.route.failedAt = began
@@ -206,14 +211,29 @@ func (s *localNode) checkRoute(ctx context.Context, p peer) {
 	// The addresses before the one that answered have failed. Later ones may still carry transfers.
 	hosts := s.gossip.hostsOf(p)
 	later := hosts[slices.Index(hosts, r.host)+1:]
+	detour := false
 	s.cfg.Link.DisconnectFrom(string(p.meta.id), func(addr string) bool {
 		ip := ipOf(addr)
-		return ip != r.host && !(slices.Contains(later, ip) && slices.Contains(p.announced(), ip))
+		spared := slices.Contains(later, ip) && slices.Contains(p.announced(), ip)
+		detour = detour || spared
+		return ip != r.host && !spared
 	})
+	if detour {
+		s.cfg.Link.ResetConnections()
+	}
 	if r.host != ipOf(p.gossip) {
 		s.log.Info("a node does not answer at its main address, but at another one", "other", p.meta.name, "main", ipOf(p.gossip), "address", r.host)
 	}
 	s.gossip.savePeers(s.registeredNodes())
+}
+
+// doubtRoutes has all routes checked soon.
+func (t *peerTable) doubtRoutes() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.peers {
+		p.route.due = true
+	}
 }
 
 // dialFailed has the route to a node checked soon.

@@ -31,12 +31,16 @@ func (p *peer) isRunning(recent time.Duration) bool {
 	return p.state == Alive || p.state == Dead && time.Since(p.loadAt) < recent
 }
 
-// isUnreachable reports whether checks have failed repeatedly although the node was heard since. A
-// node that has just died does not count.
+// heardSinceFailure reports whether the node has shown life since its checks began to fail. One that
+// has died has not, although its last report may arrive late.
+func (p *peer) heardSinceFailure() bool {
+	settled := p.route.failedAt.Add(checkTimeout)
+	return !p.route.failedAt.IsZero() && (p.loadAt.After(settled) || p.route.ackAt.After(settled))
+}
+
+// isUnreachable reports whether the node runs, but cannot be reached.
 func (p *peer) isUnreachable(recent time.Duration) bool {
-	r := p.route
-	settled := r.failedAt.Add(checkTimeout)
-	return !r.failedAt.IsZero() && r.checked.Sub(r.failedAt) > 2*checkTimeout && p.isRunning(recent) && (p.loadAt.After(settled) || r.ackAt.After(settled))
+	return p.route.blocked && p.isRunning(recent)
 }
 
 // cannotReach reports whether the node says that it cannot reach the node with that id.
@@ -78,12 +82,18 @@ func (s *localNode) reportUnreachable() {
 	s.gossip.updateMeta(func(m *meta) { m.unreached = unreached })
 }
 
-// complainants returns the running nodes that cannot reach some other node, sorted by name.
+// complainants returns the live nodes that cannot reach some other node, sorted by name.
 func (g *gossip) complainants() []peer {
-	recent := g.runningWithin()
-	all := g.table.matching(func(p *peer) bool { return p.meta.unreached != [maxUnreached]shortID{} && p.isRunning(recent) })
+	all := g.table.matching(func(p *peer) bool { return p.meta.unreached != [maxUnreached]shortID{} && p.state == Alive })
 	slices.SortFunc(all, func(a, b peer) int { return strings.Compare(a.meta.name, b.meta.name) })
 	return all
+}
+
+// isIsolated computes [Member.Isolated]. leader may be "".
+func isIsolated(id, leader state.NodeID, complainants []peer) bool {
+	return slices.ContainsFunc(complainants, func(p peer) bool {
+		return (leader == "" || p.meta.id == leader) && p.cannotReach(id) || p.meta.id == id && p.cannotReach(leader)
+	})
 }
 
 // markUnreachable fills in which members cannot be reached, and which of them can get no work.
@@ -95,12 +105,18 @@ func (s *localNode) markUnreachable(members []Member) {
 		for _, p := range complainants {
 			if p.cannotReach(m.ID) && m.State != Left {
 				m.UnreachableFrom = append(m.UnreachableFrom, p.meta.name)
-				m.CutOff = m.CutOff || p.meta.id == leader || p.meta.id == s.cfg.ID
+				m.CutOff = m.CutOff || p.meta.id == s.cfg.ID
 			}
-			m.CutOff = m.CutOff || p.meta.id == m.ID && p.cannotReach(leader)
 		}
-		m.CutOff = m.ID != s.cfg.ID && (m.CutOff || leads && !s.follows(m.ID))
+		m.Isolated = isIsolated(m.ID, leader, complainants)
+		m.CutOff = m.ID != s.cfg.ID && (m.CutOff || m.Isolated || leads && !s.follows(m.ID))
 	}
+}
+
+// lacksLog reports whether the leader or, if there is none, any node says that it cannot reach a node.
+func (s *localNode) lacksLog(id state.NodeID) bool {
+	leader, led := s.Leader()
+	return slices.ContainsFunc(s.gossip.complainants(), func(p peer) bool { return (!led || p.meta.id == leader) && p.cannotReach(id) })
 }
 
 // ports names the ports that other nodes must be able to reach.
@@ -122,6 +138,10 @@ func (s *localNode) networkProblem() string {
 	}
 	if s.HasNoNetwork() {
 		return "this machine has no network connection to the other nodes: check its cable or Wi-Fi, and the router. The node reconnects by itself"
+	}
+	if s.IsLostAfterMove() {
+		return fmt.Sprintf("this node has a new address, and has not found the others yet. Start them. If they are running, "+
+			"open UDP port 1900 in all firewalls, or restart them once with --join %s", s.gossip.addr())
 	}
 	var names []string
 	for _, p := range s.gossip.complainants() {

@@ -49,6 +49,9 @@ func TestUnreachableMemberIsReportedAndGetsNoWork(t *testing.T) {
 		})
 		closed.says(leader.name, "cannot reach this node", "7947 (TCP)", "firewall")
 		poll.UntilTrue(t, "a third node can tell users", func() bool { return slices.Contains(other.member(closed.name).UnreachableFrom, leader.name) })
+		if got := other.c.Strength(); got.Survives != 0 {
+			t.Errorf("got %q, want that no node may fail", got)
+		}
 		h.net.Heal()
 		h.awaitWhole()
 	})

@@ -17,7 +17,7 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 	full := meta{
 		id: someID, epoch: math.MaxUint64, joined: true, leaving: true, expect: 255, httpPort: 65535, peerPort: 7947,
 		host: strings.Repeat("h", maxHost), name: strings.Repeat("n", maxName), zone: strings.Repeat("z", maxZone), version: strings.Repeat("v", maxText),
-		generation: math.MaxUint64, builds: 1 << 35,
+		generation: math.MaxUint64, builds: 1 << 35, revision: math.MaxUint32,
 		others: [maxOthers]netip.Addr{loopback, loopback.Next(), loopback.Prev()}, unreached: [maxUnreached]shortID{{1}, {2}, {3}, {4}},
 	}
 	for name, m := range map[string]meta{"empty": {id: someID}, "with a list": {id: someID, unreached: [maxUnreached]shortID{{1}}}, "with builds": {id: someID, builds: 7}, "with everything as long as it may be": full} {

@@ -102,7 +102,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
 	}
 	if from := k.member.UnreachableFrom; len(from) > 0 {
-		s.Unreachable = &api.Unreachable{From: from}
+		s.Unreachable = &api.Unreachable{From: from, Isolated: k.member.Isolated}
 	}
 	s.ConvertOnly, s.Paused, s.Faulty = r.ConvertOnly, r.Paused, r.Faulty
 	if r.Hours != "" {

@@ -28,7 +28,7 @@ func (n *Node) Nodes() []httpapi.NodeStatus {
 	for _, k := range n.peers.nodeInfos() {
 		s := k.status()
 		s.Role = string(roles[k.record.ID])
-		s.NoNetwork = k.self && n.cluster.HasNoNetwork()
+		s.NoNetwork, s.Moved = k.self && n.cluster.HasNoNetwork(), k.self && n.cluster.IsLostAfterMove()
 		if heard, is := silent[k.record.ID]; is && s.State != string(cluster.Left) {
 			s.Since = heard
 			if s.State == string(cluster.Alive) {

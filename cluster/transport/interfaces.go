@@ -10,10 +10,10 @@ import (
 // virtualPrefixes begin the names of interfaces that lead only to containers and virtual machines.
 var virtualPrefixes = []string{"docker", "br-", "veth", "virbr", "vmnet", "vboxnet", "lxcbr", "lxdbr", "incusbr", "podman", "cni", "cali", "flannel"}
 
-// Addresses implements [Sockets]. Those of local networks come before those of tunnels.
-func (System) Addresses() []netip.Addr {
+// Addresses implements [Sockets]. Those of home networks come before all others, such as tunnels.
+func (System) Addresses() []netip.Prefix {
 	interfaces, _ := net.Interfaces() // without them, the routes still give an address
-	var local, tunnels []netip.Addr
+	var local, others []netip.Prefix
 	for _, i := range interfaces {
 		isVirtual := slices.ContainsFunc(virtualPrefixes, func(prefix string) bool { return strings.HasPrefix(i.Name, prefix) })
 		if i.Flags&net.FlagRunning == 0 || i.Flags&net.FlagLoopback != 0 || isVirtual {
@@ -23,14 +23,14 @@ func (System) Addresses() []netip.Addr {
 		for _, a := range addrs {
 			switch prefix, err := netip.ParsePrefix(a.String()); {
 			case err != nil || !prefix.Addr().IsGlobalUnicast():
-			case i.Flags&net.FlagBroadcast != 0:
-				local = append(local, prefix.Addr())
+			case i.Flags&net.FlagBroadcast != 0 && prefix.Addr().Is4() && prefix.Addr().IsPrivate():
+				local = append(local, prefix)
 			default:
-				tunnels = append(tunnels, prefix.Addr())
+				others = append(others, prefix)
 			}
 		}
 	}
-	return append(local, tunnels...)
+	return append(local, others...)
 }
 
 // Source implements [Sockets]. Nothing is sent.

@@ -20,8 +20,9 @@ type Sockets interface {
 	ListenPacket(addr string) (net.PacketConn, error)
 	// Dial opens a TCP connection.
 	Dial(ctx context.Context, addr string) (net.Conn, error)
-	// Addresses returns the addresses at which other machines may reach this one.
-	Addresses() []netip.Addr
+	// Addresses returns the addresses at which other machines may reach this one, with the lengths of their
+	// networks. The best comes first.
+	Addresses() []netip.Prefix
 	// Source returns this machine's address for traffic to another address, or false if there is no route.
 	Source(to netip.Addr) (netip.Addr, bool)
 }

@@ -40,6 +40,7 @@ const (
 // Values of Finding.Kind, most severe first.
 const (
 	FoundNoNetwork   = "nonetwork"   // the node that answers has no route to any other
+	FoundMoved       = "moved"       // it has found no other node since its address changed
 	FoundUnreachable = "unreachable" // running nodes cannot be reached by others
 
 	FoundStopped  = "stopped"  // too few voters are reachable: the mesh is read-only

@@ -41,6 +41,9 @@ func (f Finding) String() string {
 	switch f.Kind {
 	case FoundNoNetwork:
 		return who + " has no network connection to the other nodes: check its cable or Wi-Fi, and the router; it reconnects by itself"
+	case FoundMoved:
+		return who + " has a new address, and has not found the other nodes yet: if they are running, open UDP port 1900 in all firewalls, " +
+			"or restart them once with --join and its address"
 	case FoundUnreachable:
 		return fmt.Sprintf("%s cannot reach %s, although %s running: open %s --peer and --gossip ports in the firewall (by default 7947 and 7946), or check the VPN",
 			strings.Join(f.From, ", "), who, plural("it is", "they are"), its)

@@ -82,6 +82,8 @@ type Strength struct {
 // Unreachable says who cannot reach a node.
 type Unreachable struct {
 	From []string `json:"from"` // names of the nodes that hear it but cannot connect to it
+	// it and the leader cannot reach each other, so its vote does not count and it gets no conversions
+	Isolated bool `json:"isolated,omitempty"`
 }
 
 // NodeStatus is a node in GET /nodes. Users who are not administrators get only the fields before
@@ -104,6 +106,7 @@ type NodeStatus struct {
 
 	Unreachable *Unreachable `json:"unreachable,omitempty"` // set if it runs, but other nodes cannot connect to it
 	NoNetwork   bool         `json:"no_network,omitempty"`  // it has no route to any other node; only the node that answers can say so
+	Moved       bool         `json:"moved,omitempty"`       // it has found no other node since its address changed; only the node that answers can say so
 
 	NoFFmpeg bool `json:"no_ffmpeg,omitempty"` // it can neither convert nor accept uploads
 	Unjailed bool `json:"unjailed,omitempty"`  // FFmpeg is not sandboxed: it can open every file that the node can

@@ -91,7 +91,7 @@ func IsUp(n api.NodeStatus) bool { return n.State == "alive" }
 
 // canConvert reports whether the scheduler may give tasks to a node, apart from its pause and hours.
 func canConvert(n api.NodeStatus) bool {
-	return IsUp(n) && n.Unreachable == nil && n.Slots > 0 && n.Draining == "" && n.Disk == ""
+	return IsUp(n) && !isIsolated(n) && n.Slots > 0 && n.Draining == "" && n.Disk == ""
 }
 
 // isExpected reports whether a node should be up: it was neither drained nor replaced.
@@ -107,7 +107,7 @@ func (s healthInput) quorumMargin() (voters, able, spare int) {
 			continue
 		}
 		voters++
-		if IsUp(n) && n.Log != "halted" {
+		if IsUp(n) && !isIsolated(n) && n.Log != "halted" {
 			able++
 		}
 	}
@@ -368,7 +368,7 @@ func (s healthInput) checkRecovery() []api.Finding {
 // checkSize reports a healthy mesh that cannot tolerate a node failure.
 func (s healthInput) checkSize() []api.Finding {
 	_, _, spare := s.quorumMargin()
-	switch missing := slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return !IsUp(n) }); {
+	switch missing := slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return !IsUp(n) || isIsolated(n) }); {
 	case len(s.nodes) == 1:
 		return []api.Finding{{Kind: api.FoundAlone, Level: api.Note}}
 	case len(s.nodes) == 2 && !missing:

@@ -79,7 +79,7 @@ func (c call) listNodes() error {
 func ForUsers(n api.NodeStatus) api.NodeStatus {
 	return api.NodeStatus{
 		ID: n.ID, Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Draining: n.Draining, AsideUntil: n.AsideUntil, ClockOff: n.ClockOff, Since: n.Since,
-		Availability: n.Availability, Unreachable: n.Unreachable, NoNetwork: n.NoNetwork,
+		Availability: n.Availability, Unreachable: n.Unreachable, NoNetwork: n.NoNetwork, Moved: n.Moved,
 	}
 }
 

@@ -45,7 +45,7 @@ func (Listeners) Dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // Addresses implements [transport.Sockets].
-func (Listeners) Addresses() []netip.Addr { return transport.System{}.Addresses() }
+func (Listeners) Addresses() []netip.Prefix { return transport.System{}.Addresses() }
 
 // Source implements [transport.Sockets].
 func (Listeners) Source(to netip.Addr) (netip.Addr, bool) { return transport.System{}.Source(to) }

@@ -10,11 +10,9 @@ import (
 	"time"
 )
 
-// callType marks a call. No TV or player searches for it, so they ignore the message.
-const callType = "urn:malla:call:1"
-
 // Calls lets nodes that have lost each other send short texts to the home networks. It uses the
-// multicast group of SSDP, which routers and firewalls usually let through.
+// multicast group of SSDP, which routers and firewalls usually let through. A call is a notification
+// without a type, so TVs ignore it, and it does not say which program sent it.
 type Calls struct{}
 
 // Call sends text(from) on each home network, where this machine has the address from. "" sends nothing.
@@ -34,7 +32,7 @@ func call(network Network, text string) error {
 		return err
 	}
 	defer s.out.Close()
-	_, err := s.out.WriteToUDP(fmt.Appendf(nil, "NOTIFY * HTTP/1.1\r\nHOST: %s\r\nNT: %s\r\n%s: %s\r\n\r\n", group, callType, selfHeader, text), group)
+	_, err := s.out.WriteToUDP(fmt.Appendf(nil, "NOTIFY * HTTP/1.1\r\nHOST: %s\r\nUSN: %s\r\n\r\n", group, text), group)
 	return err
 }
 
@@ -67,8 +65,8 @@ func listen(ctx context.Context, network Network, heard func(netip.Addr, string)
 		case errors.Is(err, errNoMessage):
 		case err != nil:
 			return timeout(err)
-		case m.Get("Nt") == callType && network.Prefix.Contains(from.Addr()):
-			heard(from.Addr(), m.Get(selfHeader))
+		case m.method == "NOTIFY" && m.Get("Nt") == "" && network.Prefix.Contains(from.Addr()):
+			heard(from.Addr(), m.Get("Usn"))
 		}
 	}
 }

@@ -56,6 +56,16 @@ func (n *Network) Block(from, to string, port int) {
 	n.updateConns()
 }
 
+// Hide makes addresses unreachable from other machines, as if each were behind a router of its own.
+func (n *Network) Hide(addresses ...string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, text := range addresses {
+		n.hidden = append(n.hidden, netip.MustParseAddr(text))
+	}
+	n.updateConns()
+}
+
 // updateConns silences the connections whose path is broken, and no others. n.mu must be held.
 func (n *Network) updateConns() {
 	for c, p := range n.dialed {
@@ -82,6 +92,9 @@ func (n *Network) source(host string, to netip.Addr) (netip.Addr, bool) {
 	if len(own) == 0 || !to.Is4() {
 		return netip.Addr{}, false
 	}
+	if slices.ContainsFunc(own, func(p netip.Prefix) bool { return p.Addr() == to }) {
+		return to, true
+	}
 	return own[max(0, slices.IndexFunc(own, func(p netip.Prefix) bool { return p.Contains(to) }))].Addr(), true
 }
 
@@ -96,7 +109,7 @@ func (n *Network) owner(host string, to netip.Addr) (machine string, found bool)
 	}
 	for name, prefixes := range n.machines {
 		for _, p := range prefixes {
-			if p.Addr() == to && slices.ContainsFunc(own, func(o netip.Prefix) bool { return o.Contains(to) }) {
+			if p.Addr() == to && (name == host || !slices.Contains(n.hidden, to)) && slices.ContainsFunc(own, func(o netip.Prefix) bool { return o.Contains(to) }) {
 				return name, true
 			}
 		}
@@ -119,13 +132,10 @@ func (n *Network) isBlocked(r route, port int) bool {
 }
 
 // Addresses returns a machine's addresses.
-func (h Host) Addresses() (all []netip.Addr) {
+func (h Host) Addresses() []netip.Prefix {
 	h.net.mu.Lock()
 	defer h.net.mu.Unlock()
-	for _, p := range h.net.machines[h.name] {
-		all = append(all, p.Addr())
-	}
-	return all
+	return slices.Clone(h.net.machines[h.name])
 }
 
 // Source returns the host's address for traffic to another address, or false if it has no network.
@@ -146,7 +156,8 @@ type Multicast Host
 
 // Call sends text(from) from each address of the machine.
 func (m Multicast) Call(text func(from netip.Addr) string) error {
-	for _, from := range Host(m).Addresses() {
+	for _, prefix := range Host(m).Addresses() {
+		from := prefix.Addr()
 		var hearers []*listening
 		m.net.mu.Lock()
 		for l := range m.net.listenings {

@@ -35,6 +35,7 @@ type Network struct {
 
 	machines   map[string][]netip.Prefix // host -> its addresses; see [Network.SetAddresses]
 	blocks     []block
+	hidden     []netip.Addr
 	listenings map[*listening]bool
 	changed    chan struct{} // closed when addresses or blocks change
 }

@@ -106,8 +106,9 @@ func (w *wires) listen(i int, p nodePorts) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.ends[i], e = e, w.ends[i]; e != nil {
-		return e.close()
+	earlier := w.ends[i]
+	if w.ends[i] = e; earlier != nil {
+		return earlier.close()
 	}
 	return nil
 }
