@@ -33,6 +33,8 @@ func (t *peerTable) updateAddress(id state.NodeID, m meta, gossip string) (err e
 			p.heard()
 			news = true
 		case ipOf(gossip) == p.route.via && !slices.Contains(p.announced(), p.route.via): // the newer address was that of a copy
+			p.setMeta(m, gossip)
+			news = true
 		case m.epoch < p.meta.epoch && p.state == Alive && gossip != p.gossip:
 			err = errOutdated
 		}
