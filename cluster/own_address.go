@@ -265,7 +265,7 @@ func (s *localNode) PeerAddrs() (all []netip.AddrPort) {
 func (s *localNode) IsLostAfterMove() bool {
 	record, member := s.cfg.State.View().Node(s.cfg.ID)
 	_, led := s.Leader()
-	return member && !led && !s.HasNoNetwork() && ipOf(record.Gossip) != s.gossip.mainIP() && s.gossip.table.count() == 1
+	return member && !led && s.hasOtherMembers() && !s.HasNoNetwork() && ipOf(record.Gossip) != s.gossip.mainIP() && s.gossip.table.count() == 1
 }
 
 // HasNoNetwork reports whether this machine has no route to any other node.
