@@ -100,7 +100,8 @@ func TestPeersOfOneMachineAreSoughtAtItsNewAddress(t *testing.T) {
 	known.update(knownPeer{ID: "a", Gossip: "192.0.2.1:7948", Local: true})
 	known.update(knownPeer{ID: "b", Gossip: "192.0.2.2:7950"})
 	g := &gossip{ip: netip.MustParseAddr("192.0.2.9"), known: known, table: newPeerTable()}
-	if got, want := slices.Sorted(slices.Values(slices.Concat(g.missing()["a"], g.missing()["b"]))), []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}; !slices.Equal(got, want) {
+	tried := slices.Concat(g.missing()["a"], g.missing()["b"])
+	if got, want := slices.Sorted(slices.Values(tried)), []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}; !slices.Equal(got, want) {
 		t.Errorf("it tries %v, want %q", got, want)
 	}
 }

@@ -17,7 +17,9 @@ func (n *node) member(name string) Member {
 }
 
 func TestDialBackNamesTheBlockedPort(t *testing.T) {
-	for port, words := range map[int]string{0: "ports 7947 (TCP) and 7946 (TCP and UDP)", 7947: "the port 7947 (TCP) in", 7946: "the port 7946 (TCP and UDP) in"} {
+	for port, words := range map[int]string{
+		0: "ports 7947 (TCP) and 7946 (TCP and UDP)", 7947: "the port 7947 (TCP) in", 7946: "the port 7946 (TCP and UDP) in",
+	} {
 		t.Run(fmt.Sprint("port ", port), func(t *testing.T) {
 			inHome(t, func(t *testing.T, h *home) {
 				desktop := h.up(1)[0]

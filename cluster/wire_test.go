@@ -20,7 +20,10 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 		generation: math.MaxUint64, builds: 1 << 35, revision: math.MaxUint32,
 		others: [maxOthers]netip.Addr{loopback, loopback.Next(), loopback.Prev()}, unreached: [maxUnreached]shortID{{1}, {2}, {3}, {4}},
 	}
-	for name, m := range map[string]meta{"empty": {id: someID}, "with a list": {id: someID, unreached: [maxUnreached]shortID{{1}}}, "with builds": {id: someID, builds: 7}, "with everything as long as it may be": full} {
+	for name, m := range map[string]meta{
+		"empty": {id: someID}, "with a list": {id: someID, unreached: [maxUnreached]shortID{{1}}},
+		"with builds": {id: someID, builds: 7}, "with everything as long as it may be": full,
+	} {
 		if err := m.check(); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

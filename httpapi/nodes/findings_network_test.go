@@ -28,11 +28,15 @@ func TestFindingsNameTheSimplestCure(t *testing.T) {
 	}{
 		{"two are off for a minute", []api.NodeStatus{desktop, node("nas", "dead", time.Minute), node("pi", "dead", day)}, "start nas, pi", "recover,forget"},
 		{"two were stopped", []api.NodeStatus{desktop, node("nas", "left", day), node("pi", "left", day)}, "start nas, pi", "recover,forget"},
-		{"two are dead for a day", []api.NodeStatus{desktop, node("nas", "dead", day), node("pi", "dead", day)}, "start them again, or see malla recover", "forget"},
+		{"two are dead for a day", []api.NodeStatus{desktop, node("nas", "dead", day), node("pi", "dead", day)},
+			"start them again, or see malla recover", "forget"},
 		{"this one has no network", []api.NodeStatus{unplugged, node("nas", "dead", day), node("pi", "dead", day)}, "desktop has no network", "recover,start"},
-		{"one runs behind a firewall", []api.NodeStatus{desktop, node("nas", "alive", day), node("pi", "dead", day, "desktop", "nas")}, "desktop, nas cannot reach pi", "start,forget"},
-		{"one is off, and one runs behind a firewall", []api.NodeStatus{desktop, node("nas", "dead", time.Minute), node("pi", "alive", day, "desktop")}, "read-only: start nas again", "recover,forget"},
-		{"two do", []api.NodeStatus{desktop, node("nas", "dead", day, "desktop"), node("pi", "dead", day, "desktop")}, "desktop cannot reach nas, pi", "recover,start"},
+		{"one runs behind a firewall", []api.NodeStatus{desktop, node("nas", "alive", day), node("pi", "dead", day, "desktop", "nas")},
+			"desktop, nas cannot reach pi", "start,forget"},
+		{"one is off, and one runs behind a firewall", []api.NodeStatus{desktop, node("nas", "dead", time.Minute), node("pi", "alive", day, "desktop")},
+			"read-only: start nas again", "recover,forget"},
+		{"two do", []api.NodeStatus{desktop, node("nas", "dead", day, "desktop"), node("pi", "dead", day, "desktop")},
+			"desktop cannot reach nas, pi", "recover,start"},
 	} {
 		text := fmt.Sprint(healthInput{nodes: c.nodes, copies: 3, now: now}.findings())
 		if !strings.Contains(text, c.says) {

@@ -33,7 +33,8 @@ func TestUnreachableNodeIsNamedInTheStatusAndGetsNoTasks(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			if text := fmt.Sprint(stats.Findings); !strings.Contains(text, "cannot reach node3") || strings.Contains(text, "start") || !stats.Workers[2].CannotConvert {
+			text := fmt.Sprint(stats.Findings)
+			if !strings.Contains(text, "cannot reach node3") || strings.Contains(text, "start") || !stats.Workers[2].CannotConvert {
 				return fmt.Errorf("%s, %+v", text, stats.Workers[2])
 			}
 			return nil

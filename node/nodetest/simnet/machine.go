@@ -107,9 +107,10 @@ func (n *Network) owner(host string, to netip.Addr) (machine string, found bool)
 	if to.IsLoopback() {
 		return host, true
 	}
+	isNear := slices.ContainsFunc(own, func(o netip.Prefix) bool { return o.Contains(to) })
 	for name, prefixes := range n.machines {
 		for _, p := range prefixes {
-			if p.Addr() == to && (name == host || !slices.Contains(n.hidden, to)) && slices.ContainsFunc(own, func(o netip.Prefix) bool { return o.Contains(to) }) {
+			if p.Addr() == to && (name == host || !slices.Contains(n.hidden, to)) && isNear {
 				return name, true
 			}
 		}

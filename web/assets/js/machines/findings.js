@@ -49,7 +49,8 @@ export function sentence(found, heard) {
   const key = 'found.' + kind;
   if (!has(`${key}.one`)) return `${kind} ${named(nodes)}`; // of a newer node
   const text = tn(key, count || nodes.length, {
-    nodes: named(nodes), others: named(found.from ?? []), count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions),
+    nodes: named(nodes), others: named(found.from ?? []),
+    count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions),
   });
   const freeing = ['full', 'noroom'].includes(kind) && size > 0 && ` ${t('found.freeing', { size: bytes(size), left: long(left) })}`;
   return [filled(text, { time: h(Since, { from, heard }) }), risks(found), freeing];
