@@ -3,6 +3,7 @@
 
 export default {
   'nav.you': 'For you',
+  'nav.mesh': 'Mesh',
   'nav.library': 'Your library',
   'nav.everybody': 'For everybody',
   'nav.convertingName': 'Converting {name}',

@@ -3,6 +3,7 @@
 
 export default {
   'nav.you': 'Para ti',
+  'nav.mesh': 'Malla',
   'nav.library': 'Tu biblioteca',
   'nav.everybody': 'Para todos',
   'nav.convertingName': 'Convirtiendo {name}',
