@@ -113,7 +113,7 @@ func TestJoinCodesAreRefusedOnTheDashboardDuringAHeldUpgrade(t *testing.T) {
 	mentions(t, page, "#join-failure", "--upgrade hold")
 }
 
-func TestDashboardNamesRecoverWithoutAMajority(t *testing.T) {
+func TestDashboardNamesTheNodesToStartWithoutAMajority(t *testing.T) {
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)
@@ -121,7 +121,7 @@ func TestDashboardNamesRecoverWithoutAMajority(t *testing.T) {
 	page := adminDashboard(t, m.Node(0), "root", "correct horse")
 	m.Node(1).Kill()
 	m.Node(2).Kill()
-	namesTheCure(t, page, "malla recover --help")
+	namesTheCure(t, page, "Start node2 and node3")
 }
 
 // namesTheCure checks that the dashboard recommends a command instead of removing node2.
