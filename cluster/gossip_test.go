@@ -189,6 +189,16 @@ func TestLibraryLogsAreLowered(t *testing.T) {
 	}
 }
 
+func TestLibraryLogsHideOnlyConnectionsThatWereClosedHere(t *testing.T) {
+	var out bytes.Buffer
+	h := newHCLog(slog.New(slog.NewTextHandler(&out, nil)))
+	h.Error("failed to decode incoming command", "error", &net.OpError{Op: "read", Err: net.ErrClosed})
+	h.Error("failed to decode incoming command", "error", os.ErrInvalid)
+	if text := out.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, os.ErrInvalid.Error()) {
+		t.Errorf("got %q, want only the second error", text)
+	}
+}
+
 type countingWriter struct{ lines atomic.Int64 }
 
 func (w *countingWriter) Write(p []byte) (int, error) {

@@ -2,9 +2,11 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"io"
 	"log"
 	"log/slog"
+	"net"
 	"slices"
 	"strings"
 
@@ -32,7 +34,7 @@ func lowerLevel(level hclog.Level) slog.Level {
 // [voterManager.logFaultTolerance] report the condition once instead.
 var noisyMessages = map[string]bool{
 	"failed to heartbeat to": true, "failed to appendEntries to": true, "failed to contact": true, "failed to make requestVote RPC": true,
-	"Election timeout reached, restarting election": true, "rejecting pre-vote request since we have a leader": true, "failed to decode incoming command": true,
+	"Election timeout reached, restarting election": true, "rejecting pre-vote request since we have a leader": true,
 }
 
 // slogSink forwards Raft's log messages to slog.
@@ -44,10 +46,17 @@ func newHCLog(log *slog.Logger) hclog.Logger {
 	return l
 }
 
+// isClosedHere reports whether a log argument is the error of a connection that this node closed, as it
+// does when an address changes.
+func isClosedHere(arg any) bool {
+	err, _ := arg.(error)
+	return errors.Is(err, net.ErrClosed)
+}
+
 // Accept implements hclog.SinkAdapter.
 func (s slogSink) Accept(name string, level hclog.Level, msg string, args ...any) {
 	ctx, as := context.Background(), lowerLevel(level)
-	if noisyMessages[msg] {
+	if noisyMessages[msg] || slices.ContainsFunc(args, isClosedHere) {
 		as = slog.LevelDebug
 	}
 	if !s.log.Enabled(ctx, as) {
