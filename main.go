@@ -50,6 +50,7 @@ func main() {
 	}
 	env := client.NewEnv(ctx)
 	env.Shell, env.LocalURL, env.StartNode = local.ShellToken, node.LocalURL, local.StartTempNode
+	env.StartInvitingNode = local.StartInvitingNode
 	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))

@@ -22,6 +22,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -76,6 +77,8 @@ type Config struct {
 	CheckLog func(dir string) (aside []string, err error)
 	// Sockets opens the gossip port and its connections; nil: the system's. The link has its own.
 	Sockets transport.Sockets
+	// ServeHTTP takes over connections to the gossip port that begin with a GET request. It may be nil.
+	ServeHTTP func(net.Conn)
 	// LocalNetwork is where nodes that have lost each other look; nil: they do not.
 	LocalNetwork LocalNetwork
 	// FixedLoad replaces the measured use of the CPUs, the memory and the network, so that a test
@@ -237,6 +240,7 @@ func (c *Cluster) startRaftLoops() {
 	c.loops.Go(func() { c.memberCheck.watch(c.ctx) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.drive) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.raiseLevel) })
+	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.releaseConvertOnly) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.runAutopilot) })
 	c.loops.Go(func() { c.awaitVote(c.ctx) })
 	c.loops.Go(func() { c.logFaultTolerance(c.ctx) })

@@ -119,6 +119,18 @@ type Past struct {
 	HasPeers bool // it knows other nodes
 }
 
+// ReadPeers returns the gossip addresses of the nodes that the node with the given [Config].Dir has met.
+func ReadPeers(dir string) (addrs []string, err error) {
+	known, err := loadKnownPeers(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range known.all() {
+		addrs = append(addrs, p.addresses()...)
+	}
+	return addrs, nil
+}
+
 // ReadPast reads the past of the node with the given [Config].Dir.
 func ReadPast(dir string) (Past, error) {
 	status, err := readJoinStatus(dir)

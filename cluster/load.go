@@ -35,6 +35,8 @@ type Work struct {
 	WaitingUploads uint64 // that only it has
 	RefusedUploads uint64 // how many of those were refused
 	WaitingChanges uint64 // made offline, and not synced yet
+
+	HelperNews uint64 // changes when there is news about the helpers that it hosts; 0: it has had none
 }
 
 // A Load describes how busy a node is. It is gossiped in rounded form, as a hint for scheduling and
@@ -82,6 +84,7 @@ func (l *Load) numbers(tasks, slots *uint64) []number {
 		{&l.MemoryUsed, mebi}, {&l.MemoryTotal, mebi}, {&l.DiskFree, mebi}, {&l.DiskTotal, mebi}, {&l.NetRx, kibi}, {&l.NetTx, kibi}, {tasks, 1}, {slots, 1},
 		{&l.Encoders, 1}, {&l.Damaged, 1}, {&l.Stored, mebi}, {&l.LeftBytes, mebi}, {&l.Left, 1}, {&l.Rate, mebi},
 		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {&l.Unjailed, 1}, {&l.WaitingUploads, 1}, {&l.RefusedUploads, 1}, {&l.WaitingChanges, 1},
+		{&l.HelperNews, 1},
 	}
 }
 

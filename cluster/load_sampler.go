@@ -35,6 +35,12 @@ func (s *sampler) sample(ctx context.Context) Load {
 	return l
 }
 
+// NewLoadSampler returns a function for a node without a cluster, which returns the load since its last call. dir is the
+// node's data directory, and fixed is as in [Config].FixedLoad.
+func NewLoadSampler(dir string, fixed *Load) func(context.Context) Load {
+	return (&sampler{dir: dir, fixed: fixed}).sample
+}
+
 // measure returns the use of the CPUs, the memory and the network.
 func (s *sampler) measure(ctx context.Context) Load {
 	var l Load

@@ -30,14 +30,16 @@ import (
 // Config holds what the API needs from the rest of the node. A field is required unless its comment
 // describes the zero value.
 type Config struct {
-	State      States
-	Proposer   Proposer
-	Library    Library
-	Blobs      Blobs
-	Uploads    *upload.Store // stores incoming uploads, simple and resumable
-	Mesh       Mesh
-	Peers      Peers                      // forwards requests to other nodes; nil: there are none
-	Progress   Progress                   // nil: running jobs show no progress
+	State    States
+	Proposer Proposer
+	Library  Library
+	Blobs    Blobs
+	Uploads  *upload.Store // stores incoming uploads, simple and resumable
+	Mesh     Mesh
+	Peers    Peers    // forwards requests to other nodes; nil: there are none
+	Progress Progress // nil: running jobs show no progress
+	// WaitsFor replaces Missing. It returns a function that tells why no node takes a task, for one answer.
+	WaitsFor   func(*state.View) func(*state.Job, *state.Task) string
 	Missing    func(needs uint64) string  // tells users why no node takes a task with these needs, or returns ""; nil: unknown
 	Formats    []api.Format               // for GET /formats
 	Purposes   []api.Purpose              // for GET /formats
@@ -103,8 +105,9 @@ type Config struct {
 	// called while somebody watches the node status, so that failures are detected sooner; may be nil
 	Look func()
 
-	NewJoinCode func() joincode.Code // returns a code with a new token; nil: no node can join
-	Shrink      nodes.ShrinkFunc     // nil: refused
+	NewJoinCode   func() joincode.Code                                             // returns a code with a new token; nil: no node can join
+	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // like NewJoinCode, for convert-only codes that begin with these URLs
+	Shrink        nodes.ShrinkFunc                                                 // nil: refused
 
 	TokenKeys    func() [][]byte // returns the mesh's secret keys, at least 32 bytes each; the first signs, all are accepted
 	MeshID       string          // public, hexadecimal

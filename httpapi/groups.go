@@ -31,18 +31,20 @@ import (
 func (a *API) groups() (_ []endpoint.Group, err error) {
 	cfg, env := &a.cfg, a.env
 	a.nodes = &nodes.Server{
-		Env:         env,
-		Mesh:        cfg.Mesh,
-		History:     cfg.History,
-		Look:        cfg.Look,
-		NewJoinCode: cfg.NewJoinCode,
-		Shrink:      cfg.Shrink,
-		Backup:      cfg.Backup,
+		Env:           env,
+		Mesh:          cfg.Mesh,
+		History:       cfg.History,
+		Look:          cfg.Look,
+		NewJoinCode:   cfg.NewJoinCode,
+		Shrink:        cfg.Shrink,
+		NewHelperCode: cfg.NewHelperCode,
+		Backup:        cfg.Backup,
 	}
 	conversions := &jobs.Server{
 		Env:         env,
 		Progress:    cfg.Progress,
 		Missing:     cfg.Missing,
+		WaitsFor:    cfg.WaitsFor,
 		Check:       cfg.CheckConversion,
 		Extension:   a.extension,
 		Queued:      a.metrics.jobs.Inc,

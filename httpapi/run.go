@@ -75,7 +75,7 @@ func (a *API) defaultLockout() lockout.Config {
 	own.Self, own.Peers = a.cfg.Mesh.Self().ID, a.cfg.Peers
 	own.Nodes = func() (ids []string) {
 		for _, n := range a.cfg.Mesh.Nodes() {
-			if n.ID == own.Self || n.State == "alive" {
+			if n.ID == own.Self || n.State == "alive" && !n.ConvertOnly {
 				ids = append(ids, n.ID)
 			}
 		}

@@ -41,7 +41,7 @@ type Config struct {
 	HoldUpgrade     bool     // do not raise the format level while this node leads, so that a downgrade stays possible; for versions without that setting
 	NoDiscovery     bool     // never look for lost nodes on the local network
 	Rejoin          bool     // move the Raft log aside and fetch it from the other nodes again, once
-	ConvertOnly     bool     // store no copies and never vote; remembered, unless Given has "convert-only"
+	ConvertOnly     bool     // only convert, without the state or any stored file; remembered, unless Given has "convert-only"
 
 	TLSCert string // file with the HTTPS certificate chain; without it or TLSDomains the node serves plain HTTP
 	TLSKey  string // file with the certificate's private key
@@ -70,6 +70,7 @@ type Config struct {
 	MaxDuration  time.Duration // longest song or film that this node imports
 	MetricsToken string        // bearer token required by /metrics and /sd; none if empty
 	LocalFiles   string        // for a node without others that runs for one command: folder for [Node.LocalFiles], which are then its only inputs
+	Invite       string        // with LocalFiles: accept convert-only nodes on a port of their own, and remember them in this file
 	Page         string        // web directory of malla's source to serve the web interface from; the embedded copy if empty
 
 	// Given lists the flags that were set explicitly, without dashes. If it is nil, those that

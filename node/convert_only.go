@@ -11,7 +11,8 @@ import (
 )
 
 // applyConvertOnly makes this node's record agree with --convert-only. A new node joins with the
-// right one. A node that has stored files stays a full member until the others have them all.
+// right one. A node that has stored files stays a full member until the others have them all. From format level 10 on, the
+// leader then makes it a helper; see [Node.changeOver].
 func (n *Node) applyConvertOnly(ctx context.Context) error {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()

@@ -13,7 +13,13 @@ import (
 
 // CanDrain implements [httpapi.Mesh].
 func (n *Node) CanDrain(id string) error {
-	return canDrain(n.Nodes(), id, n.settings().Copies, n.cfg.Reserve)
+	if n.helper != nil {
+		return errOnlyConverts
+	}
+	if n.state.View().IsConvertOnly(state.NodeID(id)) {
+		return nil
+	}
+	return canDrain(n.members(), id, n.settings().Copies, n.cfg.Reserve)
 }
 
 // canDrain returns an error if the node cannot be drained: it or its disk is down, too few nodes
@@ -27,8 +33,6 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 	}
 	takers, want, room := spaceWithout(nodes, target, copies, reserve)
 	switch {
-	case target.ConvertOnly:
-		return nil
 	case !isAlive(target):
 		return state.Errorf(state.Conflict, "%s does not answer: the other nodes already rebuild its copies automatically", target.Name)
 	case target.Disk == diskBroken:
@@ -92,6 +96,9 @@ func drainWaitsFor(nodes []httpapi.NodeStatus, s httpapi.NodeStatus, copies int,
 
 // RotateSecret implements [httpapi.Mesh].
 func (n *Node) RotateSecret(ctx context.Context, without []state.NodeID, keepSessions time.Duration) error {
+	if n.helper != nil {
+		return errOnlyConverts
+	}
 	return n.cluster.RotateSecret(ctx, without, keepSessions)
 }
 

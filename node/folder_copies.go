@@ -18,6 +18,9 @@ const copiesTimeout = 8 * time.Second
 
 // Uncopied returns the files of a served folder that the other nodes lack.
 func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopied, error) {
+	if n.helper != nil {
+		return httpapi.Uncopied{}, errOnlyConverts
+	}
 	if err := n.catchUp(ctx); err != nil {
 		return httpapi.Uncopied{}, err // there may be files that this node does not know yet
 	}

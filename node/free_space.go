@@ -16,7 +16,7 @@ import (
 // freeSpace returns the size in bytes of the largest file that the mesh could store now.
 func (n *Node) freeSpace() uint64 {
 	s := n.settings()
-	return meshFreeSpace(n.Nodes(), s.Copies, Ack(s.Ack), n.cfg.Reserve)
+	return meshFreeSpace(n.members(), s.Copies, Ack(s.Ack), n.cfg.Reserve)
 }
 
 // ownFreeSpace returns how many bytes this node's disk may still take.
@@ -34,7 +34,7 @@ func (n *Node) resultFits(input blobs.Ref, result, parts int64) error {
 		return n.local.CheckSpace(input, result, parts)
 	}
 	need, most := uint64(2*result+parts), uint64(0) // it is written, and then stored
-	for _, k := range n.Nodes() {
+	for _, k := range n.members() {
 		if k.DiskTotal == 0 || !isAlive(k) {
 			return nil // it may have the space
 		}

@@ -18,11 +18,14 @@ func (n *Node) Greet(ctx context.Context, w io.Writer) {
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for waited, told := 0, ""; ; waited++ {
-		err := cmp.Or(n.Ready(), n.cluster.VoterReady())
+		err := n.Ready()
+		if n.helper == nil {
+			err = cmp.Or(err, n.cluster.VoterReady())
+		}
 		if err == nil {
 			break
 		}
-		if waited > 0 && waited%50 == 0 && err.Error() != told {
+		if waited > 0 && waited%50 == 0 && err.Error() != told && n.helper == nil {
 			fmt.Fprintf(w, "\nWaiting for the mesh: %v\n", err)
 			told = err.Error()
 		}
@@ -31,6 +34,10 @@ func (n *Node) Greet(ctx context.Context, w io.Writer) {
 		case <-ctx.Done():
 			return
 		}
+	}
+	if n.helper != nil {
+		n.greetAsHelper(w)
+		return
 	}
 	fmt.Fprintf(w, "\nmalla is ready:      %s\n", n.PageURL())
 	if url, wanted := n.SetupURL(); wanted {
@@ -60,6 +67,9 @@ var signupDescriptions = map[state.Signup]string{
 // SetupURL returns the link that creates the first administrator, and whether the mesh still needs
 // one.
 func (n *Node) SetupURL() (url string, wanted bool) {
+	if n.helper != nil {
+		return "", false
+	}
 	return n.PageURL() + "/#setup=" + n.setupToken(), !n.state.View().HasAdmin()
 }
 

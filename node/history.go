@@ -43,7 +43,7 @@ func (n *Node) recordHistory(ctx context.Context) error {
 
 // fetchHistory fetches the recent history from one of the other nodes.
 func (n *Node) fetchHistory(ctx context.Context) {
-	nodes := n.Nodes()
+	nodes := n.members()
 	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	asked := 0
 	for _, s := range nodes {

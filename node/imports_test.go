@@ -19,7 +19,7 @@ var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
 	"node/arriving":         {"blobs", "cluster/state"},
 	"node/localfiles":       {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/arriving", "node/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
+	"node":                  {"node/arriving", "node/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem"},
 	"node/cli":              {"node", "node/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                                           // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
@@ -134,6 +134,13 @@ var mayImport = map[string][]string{
 	"node/stream": {"node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse",
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
 
+	// Convert-only nodes, and the side of their hosts. A helper needs state only for IDs and levels.
+	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/spec", "node/ffmpeg", "node/media",
+		"blobs", "cluster/joincode", "cluster/state", "cluster/transport"},
+	"node/helper": {"node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media", "node/sparse",
+		"blobs", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
+	"node/helper/host": {"node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media", "node/sparse",
+		"httpapi/auth", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
 	// These are for tests.
 	"node/media/mediatest":                {"node/media"},
 	"node/convert/spec/spectest":          {"node/convert/spec"},
@@ -208,7 +215,7 @@ var onlyIn = map[string][]string{
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
 	"code.dny.dev/ssrf":                          {"node/webhooks"},
 	"github.com/Eyevinn/mp4ff/mp4":               {"node/stream"}, // for writing; node/media/mp4 reads
-	"github.com/coder/websocket":                 {"httpapi/jellyfin"},
+	"github.com/coder/websocket":                 {"httpapi/jellyfin", "node/helper/wire"},
 	"github.com/cenkalti/backoff/v5":             {"blobs/retry"},
 	"github.com/tidwall/btree":                   {"cluster/memdb", "node/library/catalog"},
 	"github.com/caddyserver/certmagic":           {"node/certs"},

@@ -33,6 +33,7 @@ type leader struct {
 
 	turns         schedule.Usage                 // scheduling fairness, as far as this leader has seen
 	absence       schedule.OfflineTracker        // nodes that this leader has seen go down
+	absentHelpers map[state.NodeID]bool          // see [leader.markAway]
 	silent        atomic.Pointer[[]state.NodeID] // nodes that did not answer the last poll for progress
 	clockWarnings rate.Sometimes                 // limits warnings about the clock
 	holdWarnings  rate.Sometimes                 // see [leader.holdOriginals]
@@ -52,7 +53,7 @@ const tick = 500 * time.Millisecond
 // lead runs the duties until ctx is done, which happens when leadership ends. It reacts to a state
 // change at once. Changes that arrive while a plan is being committed are handled together.
 func (l *leader) lead(ctx context.Context) {
-	l.turns, l.absence = schedule.Usage{}, schedule.OfflineTracker{}
+	l.turns, l.absence, l.absentHelpers = schedule.Usage{}, schedule.OfflineTracker{}, nil
 	l.clockWarnings = rate.Sometimes{Interval: time.Hour}
 	l.holdWarnings = rate.Sometimes{Interval: time.Hour}
 	l.silent.Store(nil)
@@ -63,6 +64,8 @@ func (l *leader) lead(ctx context.Context) {
 	defer ticker.Stop()
 	sweep := time.NewTimer(l.sweepEvery)
 	defer sweep.Stop()
+	away := time.NewTicker(l.sweepEvery)
+	defer away.Stop()
 	for {
 		view := l.state.View()
 		members := l.cluster.Changed()
@@ -73,6 +76,8 @@ func (l *leader) lead(ctx context.Context) {
 			l.release(ctx)
 		case <-ticker.C:
 			l.release(ctx)
+		case <-away.C:
+			l.markAway(ctx)
 		case <-sweep.C:
 			sweep.Reset(l.sweep(ctx))
 		case <-ctx.Done():
@@ -106,7 +111,7 @@ func (l *leader) assign(ctx context.Context, view *state.View) {
 func (l *leader) mesh() schedule.Mesh {
 	nodes := l.peers.nodeInfos()
 	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns, BuildMask: ffmpeg.BuildMask}
-	for _, k := range nodes {
+	for _, k := range slices.Concat(nodes, l.peers.helperInfos()) {
 		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs/retry"
+	"malla/cluster"
 	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/httpapi"
@@ -17,8 +18,11 @@ import (
 // for the grace period.
 func (l *leader) release(ctx context.Context) {
 	nodes := map[state.NodeID]schedule.Presence{}
-	for _, k := range l.peers.nodeInfos() {
+	for _, k := range l.peers.workerInfos() {
 		nodes[k.record.ID] = presences[k.member.State]
+		if k.helper && k.member.State == cluster.Dead {
+			nodes[k.record.ID] = schedule.Calling
+		}
 		if k.member.CutOff && k.alive() {
 			nodes[k.record.ID] = schedule.CutOff
 		}
@@ -52,7 +56,7 @@ func (l *leader) proposeReleases(ctx context.Context, why string, all []state.Re
 func releaseLevel(view *state.View, all []state.Release) slog.Level {
 	for _, r := range all {
 		k, _ := view.Task(r.Task)
-		if n, _ := view.Node(k.Node); !n.Paused && !n.ConvertOnly && (k.Priority != state.Idle || r.Cause != state.Moved) {
+		if n, _ := view.Worker(k.Node); !n.Paused && !n.ConvertOnly && (k.Priority != state.Idle || r.Cause != state.Moved) {
 			return slog.LevelWarn
 		}
 	}

@@ -19,7 +19,7 @@ func (n *Node) work() cluster.Work {
 		Tasks: n.worker.Busy(), Slots: n.slots(), Encoders: n.encoders.Load(), NoFFmpeg: n.ffmpeg == nil,
 		Full: full || cause != nil, Broken: cause != nil, GivenUp: cause != nil && time.Since(since) > n.cfg.Timing.RepairWait,
 		Damaged: uint64(s.Damaged), Stored: uint64(s.Bytes), Left: uint64(s.Left), LeftBytes: uint64(s.LeftBytes), Rate: uint64(s.Rate),
-		CertificateEnds: n.certificateExpiry(),
+		CertificateEnds: n.certificateExpiry(), HelperNews: n.host.News(),
 	}
 	if n.ffmpeg != nil && n.ffmpeg.SandboxError() != nil {
 		w.Unjailed = 1

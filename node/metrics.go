@@ -71,7 +71,7 @@ func (n *Node) readMetrics() metricValues {
 	if err != nil {
 		room, size = 0, 0
 	}
-	nodes := n.Nodes()
+	nodes := n.members()
 	return metricValues{
 		Status: n.replica.Status(), load: n.load(), work: n.work(), free: room, size: size, ready: n.Ready() == nil, leads: n.Leads(),
 		queue: queueIn(n.state.View(), time.Now()), missingCopies: missingCopies(nodes, n.settings().Copies), nodes: countByState(nodes),

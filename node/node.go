@@ -19,7 +19,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,6 +33,7 @@ import (
 	"malla/blobs/upload"
 	"malla/cluster"
 	"malla/cluster/cgroup"
+	"malla/cluster/joincode"
 	"malla/cluster/raftlog"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
@@ -47,6 +47,9 @@ import (
 	"malla/node/cuesheet"
 	"malla/node/ffmpeg"
 	"malla/node/folders"
+	"malla/node/helper"
+	"malla/node/helper/host"
+	"malla/node/helper/wire"
 	"malla/node/ingest"
 	"malla/node/joining"
 	"malla/node/localfiles"
@@ -76,6 +79,14 @@ type Node struct {
 	remembered bool                             // the identity is from an earlier start
 	place      joining.Place                    // of a new node with a join code
 	shrinking  atomic.Pointer[cluster.Recovery] // runs when the node closes
+
+	helper    *helper.Helper // nil for a member; otherwise most other components are nil
+	wasHelper bool           // its data directory has been that of a helper until this start
+	lastLoad  atomic.Pointer[wire.Load]
+
+	host    *host.Host
+	hosting atomic.Bool  // host is set
+	invited net.Listener // for the helpers of [Config].Invite; may be nil
 
 	state       *state.State
 	link        *transport.Link
@@ -113,6 +124,7 @@ type Node struct {
 	metrics     *prometheus.Registry
 
 	encoders  atomic.Uint64   // bit set of the encoders of this node's FFmpeg
+	builds    atomic.Uint64   // see [ffmpeg.Runner.Builds]
 	stopping  atomic.Bool     // set once the node accepts no more tasks
 	history   httpapi.History // recent statistics of the mesh
 	startedAt time.Time       // start time
@@ -142,13 +154,25 @@ func New(cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, life: newLifecycle(), state: state.New(), metrics: metrics, startedAt: time.Now()}
 	if err := n.open(); err != nil {
-		return nil, errors.Join(n.withLeftovers(context.Background(), err), n.life.close())
+		err = errors.Join(n.withLeftovers(context.Background(), err), n.life.close())
+		if errors.Is(err, errChangedOver) {
+			return New(cfg)
+		}
+		return nil, err
 	}
 	return n, nil
 }
 
 // open creates the components in dependency order.
 func (n *Node) open() error {
+	if err := n.openDirectory(); err != nil {
+		return err
+	}
+	if joining, err := n.chooseRole(); err != nil {
+		return err
+	} else if joining != nil {
+		return n.openHelper(*joining)
+	}
 	for _, step := range []func() error{n.openData, n.bind, n.openMesh, n.remember, n.openBlobs, n.openQueue, n.openWork, n.openAPI} {
 		if err := step(); err != nil {
 			return err
@@ -157,8 +181,8 @@ func (n *Node) open() error {
 	return nil
 }
 
-// openData opens the data directory and loads the node's identity and secrets.
-func (n *Node) openData() error {
+// openDirectory creates and checks the data directory.
+func (n *Node) openDirectory() error {
 	if err := os.MkdirAll(n.cfg.Data, 0o700); err != nil {
 		return InvalidSetting(fmt.Errorf("--data %s: %w", n.cfg.Data, err))
 	}
@@ -175,6 +199,17 @@ func (n *Node) openData() error {
 		size = math.MaxUint64
 	}
 	n.reserve = reserveOn(size, n.cfg.Reserve)
+	return nil
+}
+
+// openData loads the identity and the secrets of a member.
+func (n *Node) openData() error {
+	dir := n.cfg.Data
+	if n.wasHelper {
+		if err := n.lockHelper(); err != nil {
+			return err
+		}
+	}
 	if err := n.recall(); err != nil {
 		return fmt.Errorf("--data %s: %w", dir, err)
 	}
@@ -262,6 +297,7 @@ func (n *Node) openCluster(addr string) (bound string, err error) {
 		State:           n.state,
 		Work:            n.work,
 		ConvertOnly:     n.cfg.ConvertOnly,
+		ServeHTTP:       n.serveGossipHTTP,
 		Logger:          n.log,
 		Timing: cluster.Timing{
 			Raft: n.cfg.Timing.Raft, Network: n.cfg.Timing.Network, Probe: n.cfg.Timing.Probe, Overlap: n.cfg.Timing.Overlap,
@@ -293,6 +329,7 @@ func (n *Node) openBlobs() error {
 	n.files = inplace.New(private)
 
 	n.peers = &peers{state: n.state, cluster: n.cluster, link: n.link, self: n.id}
+	n.peers.helpers.peers = n.peers
 	n.replica, err = replica.New(replica.Config{
 		Self: string(n.id), Copies: n.cfg.Copies, Ack: n.cfg.Ack, Local: n.chunks, Cache: n.files.Overlay(cache), Peers: n.peers, Logger: n.log,
 		Referenced: func(yield func(blobs.Blob, blobs.Copies) bool) { n.state.View().Blobs()(yield) },
@@ -354,36 +391,22 @@ func (n *Node) openWork() error {
 	}
 	lib.Node, lib.Arrivals, lib.Alive = n.id, &n.arrivals, n.peers.alive
 	lib.Arriving = arriving.Uploads{State: n.state, Blobs: n.replica}
-	var encoder *encode.Encoder
-	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
-		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
-	})
-	switch {
-	case errors.Is(err, ffmpeg.ErrMissing):
-		n.log.Warn("FFmpeg not found: this node cannot convert files or check uploads", "err", err)
-		n.cfg.Slots = -1
-	case err != nil:
+	err := n.openFFmpeg(n.replica.Reserve)
+	if err != nil {
 		return err
-	default:
+	}
+	var encoder *encode.Encoder
+	runner := n.ffmpeg
+	if runner != nil {
 		encoder = encode.New(runner)
 		lib.FFmpeg, lib.Convert = runner, encoder.Convert
-		n.ffmpeg = runner
-		n.encoders.Store(ffmpeg.EncoderBits(runner.Encoders()))
-		if !slices.Contains(runner.Encoders(), "libx264") {
-			n.log.Warn("FFmpeg is incomplete: it has no libx264, and may not decode all films",
-				"cure", "install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla")
-		}
-		if why := runner.SandboxError(); why != nil {
-			n.log.Warn("FFmpeg runs without a sandbox: a vulnerability in it could expose every file that this node can read", "why", why,
-				"cure", "use Linux 5.13 or newer with Landlock, and a service manager or container that lets malla use it")
-		}
 	}
 	if n.importer, err = ingest.New(lib); err != nil {
 		return err
 	}
 	n.planner = convert.New(convert.Config{
 		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder, Fits: n.resultFits,
-		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
+		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
 	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: lib.Arriving,
@@ -477,7 +500,7 @@ func (n *Node) openAPI() error {
 		Mesh:           n,
 		Peers:          n.peers,
 		Progress:       n.peers,
-		Missing:        n.peers.waitingReason,
+		WaitsFor:       n.peers.waitingReason,
 		Formats:        known.Formats,
 		Purposes:       known.Purposes,
 		Extensions:     known.Extensions,
@@ -515,6 +538,7 @@ func (n *Node) openAPI() error {
 		MetricsToken:   n.cfg.MetricsToken,
 		Version:        n.cfg.Version,
 		NewJoinCode:    n.openHost().NewCode,
+		NewHelperCode:  func(ctx context.Context, urls ...string) (joincode.Code, error) { return n.host.NewCode(ctx, urls...) },
 		Shrink:         n.shrink,
 		JellyfinDir:    filepath.Join(n.cfg.Data, "jellyfin"),
 		HTTPS:          n.secureHost(),
@@ -564,7 +588,10 @@ func (n *Node) openAPI() error {
 	if len(n.cfg.TLSDomains) > 0 {
 		n.certs = n.openACME()
 	}
-	n.server = n.newServer(n.withJellyfinWeb(api.Handler()))
+	if err := n.openHosting(api.Handler()); err != nil {
+		return err
+	}
+	n.server = n.newServer(n.withJellyfinWeb(n.withHelpers(api.Handler())))
 	n.requests, n.endRequests = context.WithCancel(context.Background())
 	n.life.opened("loops", n.life.stopLoops)
 	n.life.opened("server", n.stopServer)
@@ -574,6 +601,11 @@ func (n *Node) openAPI() error {
 // Start starts the node: first the link, so that other nodes can reach it, then the cluster and the
 // background loops, and last the API.
 func (n *Node) Start() error {
+	if n.helper != nil {
+		n.startHelper()
+		return nil
+	}
+	n.hosting.Store(true)
 	n.life.serve("link", func() error { return n.link.Serve(context.Background()) })
 	if err := n.cluster.Start(); err != nil {
 		return n.withLeftovers(n.life.ctx, err)
@@ -612,6 +644,7 @@ func (n *Node) Start() error {
 	n.life.run("history", func(ctx context.Context) error { return n.whenReady(ctx, n.recordHistory) })
 	n.life.run("encoders", n.probeHardware)
 	n.life.run("builds", n.probeBuilds)
+	n.startHosting()
 	n.serveAPI()
 	n.log.Info("node started", "id", n.id, "version", n.cfg.Version, "http", n.public.Addr(), "gossip", n.cluster.GossipAddr(), "data", n.cfg.Data)
 	if addr := n.JellyfinWebAddr(); addr != "" {
@@ -697,14 +730,15 @@ func (n *Node) probeBuilds(ctx context.Context) error {
 	if n.ffmpeg == nil || n.cfg.FFmpeg != nil || n.cfg.Slots <= 0 {
 		return nil
 	}
-	for view := n.state.View(); len(view.Nodes()) < 2; view = n.state.View() {
+	for view := n.state.View(); len(view.Nodes())+view.CountHelpers() < 2 && n.invited == nil; view = n.state.View() {
 		select {
 		case <-view.Changed():
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
-	n.cluster.SetBuilds(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
+	n.builds.Store(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
+	n.cluster.SetBuilds(n.builds.Load())
 	return nil
 }
 
@@ -714,7 +748,7 @@ func (n *Node) StateSize() uint64 { return 4 * raftlog.SnapshotSize(clusterDir(n
 // ErrRestart is sent by [Node.Failed] when the caller must close the node and start a new one.
 // Either the disk works again after the Raft log could not be written, or the node is so far behind
 // that the old and the new state may not both fit in memory. It also follows
-// when a new node has chosen another name, or a mesh of two continues with one.
+// when a new node has chosen another name, a convert-only node leaves the log, or a mesh of two continues with one.
 var ErrRestart = cluster.ErrRestart
 
 // ErrRemoved is returned by [New] or sent by [Node.Failed] if the node has left its mesh or was
@@ -738,8 +772,12 @@ func (n *Node) Kill() {
 	n.stopping.Store(true)
 	n.endRequests()
 	n.server.Close()
-	n.cluster.Kill()
-	n.link.Close()
+	if n.helper != nil {
+		n.life.cancel() // before it can say goodbye
+	} else {
+		n.cluster.Kill()
+		n.link.Close()
+	}
 	n.life.close() // the remaining components send nothing
 }
 
@@ -749,14 +787,29 @@ func (n *Node) LocalFiles() *localfiles.Files { return n.local }
 // Name returns the node's name in the mesh.
 func (n *Node) Name() string { return n.name }
 
-// GossipAddr returns the address at which other nodes can join.
-func (n *Node) GossipAddr() string { return n.cluster.GossipAddr() }
+// GossipAddr returns the address at which other nodes can join. A convert-only node has none.
+func (n *Node) GossipAddr() string {
+	if n.helper != nil {
+		return ""
+	}
+	return n.cluster.GossipAddr()
+}
 
 // Ready returns nil if the node can serve requests, and otherwise the reason why it cannot.
-func (n *Node) Ready() error { return cmp.Or(n.cluster.Ready(), n.cluster.LevelCommitted()) }
+func (n *Node) Ready() error {
+	if n.helper != nil {
+		return n.helper.Status().Trouble
+	}
+	return cmp.Or(n.cluster.Ready(), n.cluster.LevelCommitted())
+}
 
 // Begun implements [httpapi.Mesh].
-func (n *Node) Begun() error { return cmp.Or(n.cluster.Begun(), n.cluster.LevelCommitted()) }
+func (n *Node) Begun() error {
+	if n.helper != nil {
+		return n.Ready()
+	}
+	return cmp.Or(n.cluster.Begun(), n.cluster.LevelCommitted())
+}
 
 // health returns an error if the node cannot serve at all: it is stopping, or its disk is not
 // writable.
@@ -778,10 +831,15 @@ func (n *Node) health() error {
 }
 
 // Leads reports whether this node is the leader.
-func (n *Node) Leads() bool { return n.cluster.IsLeader() }
+func (n *Node) Leads() bool { return n.helper == nil && n.cluster.IsLeader() }
 
 // Busy returns the number of tasks running on this node.
-func (n *Node) Busy() int { return n.worker.Busy() }
+func (n *Node) Busy() int {
+	if n.helper != nil {
+		return n.helper.Busy()
+	}
+	return n.worker.Busy()
+}
 
 // NewSecret returns a secret for a new mesh.
 func NewSecret() transport.Secret { return transport.Generate() }

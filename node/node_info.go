@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -21,6 +22,9 @@ type nodeInfo struct {
 	weight float64        // placement weight
 	self   bool
 	pieces bool // all nodes can transfer chunks in pieces
+
+	helper bool    // it is no member, and its host has told what gossip would
+	line   float64 // of a helper; see [schedule.Node]
 }
 
 // nodeInfos returns all nodes of the mesh, sorted by name.
@@ -72,6 +76,9 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 		return schedule.Node{}, false
 	}
 	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds}
+	if k.helper {
+		n.Helper, n.Line, n.DiskFree = true, k.line, l.DiskFree
+	}
 	if l.MemoryTotal > 0 {
 		n.Memory = float64(l.MemoryUsed) / float64(l.MemoryTotal)
 		n.MemoryFree = l.MemoryTotal - min(l.MemoryUsed, l.MemoryTotal)
@@ -103,6 +110,9 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 	}
 	if from := k.member.UnreachableFrom; len(from) > 0 {
 		s.Unreachable = &api.Unreachable{From: from, Isolated: k.member.Isolated}
+	}
+	if k.helper {
+		s.URL, s.Role, s.Line, s.Since = "", string(cluster.Nonvoter), uint64(k.line), cmp.Or(s.Since, r.AwaySince)
 	}
 	s.ConvertOnly, s.Paused, s.Faulty = r.ConvertOnly, r.Paused, r.Faulty
 	if r.Hours != "" {

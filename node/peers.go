@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -24,6 +25,7 @@ type peers struct {
 	link    *transport.Link
 	self    state.NodeID
 	worker  *worker.Worker
+	helpers helperDirectory
 }
 
 // Nodes implements [replica.Peers] and [upload.Peers]. Membership comes from the replicated state,
@@ -44,7 +46,7 @@ func (p *peers) Do(ctx context.Context, node string, req *http.Request) (*http.R
 // encoders returns the encoder bit set of each node that converts.
 func (p *peers) encoders() []uint64 {
 	var all []uint64
-	for _, k := range p.nodeInfos() {
+	for _, k := range p.workerInfos() {
 		if k.member.Load.Slots > 0 && k.alive() {
 			all = append(all, k.member.Load.Encoders)
 		}
@@ -56,7 +58,7 @@ func (p *peers) encoders() []uint64 {
 // may later. It is 0 if unknown.
 func (p *peers) absentEncoders() []uint64 {
 	var all []uint64
-	for _, k := range p.nodeInfos() {
+	for _, k := range p.workerInfos() {
 		if l := k.member.Load; (l.Slots == 0 || !k.alive()) && !l.NoFFmpeg {
 			all = append(all, l.Encoders)
 		}
@@ -91,7 +93,7 @@ func (p *peers) makerEncoders() map[string]uint64 {
 // slots returns the number of task slots of each node that converts.
 func (p *peers) slots() []int {
 	var all []int
-	able := slices.DeleteFunc(p.nodeInfos(), func(k nodeInfo) bool { return k.member.Load.Slots == 0 || !k.alive() })
+	able := slices.DeleteFunc(p.workerInfos(), func(k nodeInfo) bool { return k.member.Load.Slots == 0 || !k.alive() })
 	for _, k := range preferring(able, nodeInfo.onDuty) {
 		all = append(all, k.member.Load.Slots)
 	}
@@ -99,8 +101,10 @@ func (p *peers) slots() []int {
 }
 
 // workers returns the nodes that can now be given tasks that need these encoders.
-func (p *peers) workers(needs uint64) (all []state.NodeID) {
-	for _, k := range p.nodeInfos() {
+func (p *peers) workers(needs uint64) []state.NodeID { return ableWorkers(p.workerInfos(), needs) }
+
+func ableWorkers(nodes []nodeInfo, needs uint64) (all []state.NodeID) {
+	for _, k := range nodes {
 		if n, able := k.worker(); able && k.onDuty() && (n.Encoders == 0 || needs&^n.Encoders == 0) {
 			all = append(all, n.ID)
 		}
@@ -144,10 +148,15 @@ const progressPath = "/progress"
 // request waits for a node that has just died.
 const progressTimeout = time.Second
 
-// serveProgress sends the progress of this node's tasks to another node.
-func (p *peers) serveProgress(w http.ResponseWriter, _ *http.Request) {
+// serveProgress sends the progress of this node's tasks, or of one of its helpers, to another node.
+func (p *peers) serveProgress(w http.ResponseWriter, r *http.Request) {
+	progress, err := p.localProgress(state.NodeID(r.URL.Query().Get("helper")))
+	if err != nil {
+		http.NotFound(w, r)
+		return
+	}
 	w.Header().Set("Content-Type", "application/json")
-	json.NewEncoder(w).Encode(p.localProgress())
+	json.NewEncoder(w).Encode(progress)
 }
 
 // Progress returns the progress of tasks, from 0 to 1, by asking each node that runs one. Tasks of
@@ -180,20 +189,34 @@ func (p *peers) Progress(ctx context.Context, tasks []state.Task) map[state.Task
 	return all
 }
 
-// localProgress returns the progress of this node's tasks.
-func (p *peers) localProgress() map[state.TaskID]httpapi.TaskProgress {
+var errNoHost = errors.New("the convert-only node is not connected")
+
+// localProgress returns the progress of this node's tasks or, if helper is set, of that one's.
+func (p *peers) localProgress(helper state.NodeID) (map[state.TaskID]httpapi.TaskProgress, error) {
+	progress, connected := p.helpers.host.Progress(helper)
+	if helper == "" {
+		progress = p.worker.Progress()
+	} else if !connected {
+		return nil, errNoHost
+	}
 	all := map[state.TaskID]httpapi.TaskProgress{}
-	for id, f := range p.worker.Progress() {
+	for id, f := range progress {
 		all[id] = httpapi.TaskProgress{Fraction: f.Fraction, Speed: f.Speed, Waiting: f.Waiting, Moved: f.Moved}
 	}
-	return all
+	return all, nil
 }
 
 func (p *peers) progressOf(ctx context.Context, node state.NodeID) (map[state.TaskID]httpapi.TaskProgress, error) {
-	if node == p.self {
-		return p.localProgress(), nil
+	helper := state.NodeID("")
+	if _, is := p.state.View().Helper(node); is {
+		if helper, node = node, p.helpers.hostOf(node); node == "" {
+			return nil, errNoHost
+		}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, progressPath, nil)
+	if node == p.self {
+		return p.localProgress(helper)
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, progressPath+"?helper="+string(helper), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ func (n *Node) recall() (err error) {
 	}
 	code, coded := n.cfg.joinCode()
 	switch again := len(n.cfg.Join) == 0 || coded && code.Token.ID() == n.identity.Code; {
-	case n.past.Member:
+	case n.past.Member, n.wasHelper:
 		n.identity.Seeds = nil
 	case len(n.identity.Seeds) > 0 && again: // it was stopped while it joined, and must not start a mesh
 		n.past.Member = true
@@ -59,7 +59,7 @@ func (n *Node) recall() (err error) {
 	if c.ConvertOnly || slices.Contains(c.Given, "convert-only") {
 		id.ConvertOnly = c.ConvertOnly
 	}
-	if n.cfg.ConvertOnly = id.ConvertOnly; id.ConvertOnly && !n.past.Member && (len(c.Join) == 0 || c.BootstrapExpect > 1) {
+	if n.cfg.ConvertOnly = id.ConvertOnly; id.ConvertOnly && !n.past.Member && !n.wasHelper && (len(c.Join) == 0 || c.BootstrapExpect > 1) {
 		return InvalidSetting(errors.New("--convert-only cannot create a mesh: pass --join with a code from malla nodes invite, and no --bootstrap-expect"))
 	}
 	return nil

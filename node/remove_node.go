@@ -57,6 +57,9 @@ func (p *peers) spares(ctx context.Context, at, without string) (spared bool, er
 // in its served folders, unless the node was replaced: its successor may have those folders. The
 // same rules apply to a node that has not returned since the mesh was recovered.
 func (n *Node) CanForget(ctx context.Context, id string) error {
+	if n.helper != nil {
+		return errOnlyConverts
+	}
 	if err := n.catchUp(ctx); err != nil {
 		return err // there may be nodes that this one does not know yet
 	}
@@ -276,15 +279,25 @@ func (n *Node) moveFolders(ctx context.Context, view *state.View, from, to state
 
 // Forget implements [httpapi.Mesh].
 func (n *Node) Forget(ctx context.Context, id string) error {
+	if n.helper != nil {
+		return errOnlyConverts
+	}
+	if _, is := n.state.View().Helper(state.NodeID(id)); is {
+		_, err := n.cluster.Propose(ctx, state.RemoveHelper{ID: state.NodeID(id), At: n.cluster.Now().UTC()})
+		return err
+	}
 	return n.cluster.Remove(ctx, state.NodeID(id))
 }
 
 // Strength implements [httpapi.Mesh].
 func (n *Node) Strength() httpapi.Strength {
+	if n.helper != nil {
+		return httpapi.Strength{Text: errOnlyConverts.Msg}
+	}
 	s := n.cluster.Strength()
 	// Pings notice a failure seconds before gossip does, and the findings already report it.
 	responding := s.Voters
-	for _, other := range n.Nodes() {
+	for _, other := range n.members() {
 		if role := cluster.Role(other.Role); (role == cluster.Leader || role == cluster.Voter) && other.State != string(cluster.Alive) {
 			responding--
 		}
@@ -302,6 +315,9 @@ func (n *Node) Strength() httpapi.Strength {
 // has started. An error of kind Conflict or Full means that the other nodes cannot take its data,
 // or that one of its served folders has files that are not being copied.
 func (n *Node) Leave(ctx context.Context) error {
+	if n.helper != nil {
+		return n.helper.Goodbye(ctx, true)
+	}
 	if n.state.View().IsConvertOnly(n.id) {
 		return n.retryWithoutLeader(ctx, func() error { return n.cluster.Leave(ctx) })
 	}

@@ -31,7 +31,7 @@ type leftover struct {
 // withLeftovers adds to an [ErrRemoved] what only this node has, because its owner is about to
 // empty the data directory. It saves the waiting uploads as ordinary files.
 func (n *Node) withLeftovers(ctx context.Context, removed error) error {
-	if !errors.Is(removed, ErrRemoved) {
+	if removed = n.changeOver(ctx, removed); !errors.Is(removed, ErrRemoved) {
 		return removed
 	}
 	all, changes, err := readLeftovers(n.cfg.Data)

@@ -12,7 +12,10 @@ import (
 
 // Self implements [httpapi.Mesh].
 func (n *Node) Self() httpapi.NodeStatus {
-	for _, s := range n.Nodes() {
+	if n.helper != nil {
+		return n.helperStatus()
+	}
+	for _, s := range n.members() {
 		if s.Self {
 			return s
 		}
@@ -20,9 +23,20 @@ func (n *Node) Self() httpapi.NodeStatus {
 	return httpapi.NodeStatus{ID: string(n.id), Name: n.name, State: string(cluster.Alive), Self: true, UpdatedAt: time.Now().UTC()}
 }
 
-// Nodes implements [httpapi.Mesh]. It returns all nodes in the replicated state, with their status
-// from gossip and, while somebody is watching, from pings.
+// Nodes implements [httpapi.Mesh]. It returns all nodes in the replicated state. A convert-only node knows only itself.
 func (n *Node) Nodes() []httpapi.NodeStatus {
+	if n.helper != nil {
+		return []httpapi.NodeStatus{n.helperStatus()}
+	}
+	all := n.members()
+	for _, k := range n.peers.helperInfos() {
+		all = append(all, k.status())
+	}
+	return all
+}
+
+// members returns the nodes that have the log, with their status from gossip and, while somebody is watching, from pings.
+func (n *Node) members() []httpapi.NodeStatus {
 	roles, silent := n.cluster.Roles(), n.cluster.Unresponsive()
 	var all []httpapi.NodeStatus
 	for _, k := range n.peers.nodeInfos() {

@@ -6,12 +6,33 @@ import (
 	"strings"
 	"time"
 
+	"malla/cluster/schedule"
+	"malla/cluster/state"
 	"malla/node/ffmpeg"
 )
 
-// waitingReason tells users why no node takes tasks that need these encoders, or returns "".
-func (p *peers) waitingReason(needs uint64) string {
-	return waitingReason(p.nodeInfos(), needs, time.Now())
+// waitingReason returns a function that tells users why no node takes a task, or returns "". It remembers its answers.
+func (p *peers) waitingReason(view *state.View) func(*state.Job, *state.Task) string {
+	type kind struct {
+		needs   uint64
+		helpers bool // may be used
+	}
+	known := map[kind]string{}
+	return func(job *state.Job, k *state.Task) string {
+		of := kind{k.Needs, view.CountHelpers() == 0 || schedule.MayLend(job, k, view) || schedule.MayRunOnHost(job, k, view)}
+		reason, ok := known[of]
+		switch {
+		case ok:
+		case of.helpers:
+			reason = waitingReason(p.workerInfos(), k.Needs, time.Now())
+		default:
+			if reason = waitingReason(p.nodeInfos(), k.Needs, time.Now()); reason != "" || len(ableWorkers(p.nodeInfos(), k.Needs)) == 0 {
+				reason = strings.TrimSpace("This needs a node that stores files: convert-only nodes have failed at it, or may not see it. " + reason)
+			}
+		}
+		known[of] = reason
+		return reason
+	}
 }
 
 func waitingReason(nodes []nodeInfo, needs uint64, now time.Time) string {

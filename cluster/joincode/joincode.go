@@ -44,6 +44,10 @@ type Code struct {
 	Mesh      [4]byte          // the start of the mesh's ID
 	Key       [32]byte         // Ed25519 public key that only nodes of the mesh can sign for
 	Addresses []netip.AddrPort // of the nodes' peer ports
+
+	// A convert-only code never gives the secret. It has URLs instead of Mesh and Addresses.
+	ConvertOnly bool
+	URLs        []string // of the nodes' HTTP ports, or of proxies; see [ValidURL]
 }
 
 // IsFor reports whether the code claims to be for the mesh with that ID. Only Key proves it.
@@ -53,6 +57,9 @@ func (c Code) IsFor(meshID string) bool {
 
 // Text encodes the fields in order, each address after its length, and then a checksum.
 func (c Code) Text() string {
+	if c.ConvertOnly {
+		return c.convertOnlyText()
+	}
 	raw := slices.Concat(c.Token[:], c.Mesh[:], c.Key[:])
 	for _, a := range c.Addresses {
 		ip := a.Addr().AsSlice()
@@ -66,7 +73,8 @@ func Resembles(text string) bool {
 	const longestLabel, shortest = 63, 16
 	text = clean(text)
 	return !strings.Contains(text, ":") &&
-		(strings.HasPrefix(text, prefix) && len(text) >= shortest || len(text) > longestLabel && !strings.Contains(text, "."))
+		((strings.HasPrefix(text, prefix) || strings.HasPrefix(text, convertOnlyPrefix)) && len(text) >= shortest ||
+			len(text) > longestLabel && !strings.Contains(text, "."))
 }
 
 // clean undoes what mail and chat programs do to a long word.
@@ -84,7 +92,9 @@ func Parse(text string) (Code, error) {
 	if len(text) > maxText {
 		return Code{}, ErrDamaged
 	}
-	text = clean(text)
+	if text = clean(text); strings.HasPrefix(text, convertOnlyPrefix) {
+		return parseConvertOnly(text)
+	}
 	raw, err := encoding.DecodeString(strings.TrimPrefix(text, prefix))
 	if err != nil {
 		return Code{}, ErrDamaged

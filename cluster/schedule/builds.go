@@ -8,24 +8,31 @@ import (
 	"malla/cluster/state"
 )
 
+// A segmentGroup stands for the segments of a job that may go to the same nodes.
+type segmentGroup struct {
+	job     state.JobID
+	members bool // no helper may encode them
+}
+
 // barredFrom returns the nodes that must not encode a segment: those that its job avoids, and those with
 // another build of the encoder. If any node could take the segment, one still can.
-func (p *planner) barredFrom(k *state.Task) map[state.NodeID]bool {
+func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	if k.Kind != state.Segment {
 		return nil
 	}
-	barred, known := p.barred[k.Job]
+	group := segmentGroup{k.Job, l.refused}
+	barred, known := p.barred[group]
 	if known {
 		return barred
 	}
 	job, _ := p.view.Job(k.Job)
 	able := slices.DeleteFunc(slices.Clone(p.nodes), func(c *candidate) bool {
-		return c.Slots <= 0 || !c.hasEncoders(k.Needs) || c.totalMemory() < p.memoryOf(k) && p.memoryOf(k) <= p.largest
+		return c.Slots <= 0 || c.Helper && l.refused || !c.hasEncoders(k.Needs) || c.totalMemory() < p.memoryOf(k) && p.memoryOf(k) <= p.largest
 	})
 	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
 	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
 	if p.buildMask != nil {
-		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs))
+		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs), l)
 	}
 	if len(allowed) < len(able) {
 		barred = map[state.NodeID]bool{}
@@ -33,7 +40,7 @@ func (p *planner) barredFrom(k *state.Task) map[state.NodeID]bool {
 			barred[c.ID] = !slices.Contains(allowed, c)
 		}
 	}
-	p.barred[k.Job] = barred
+	p.barred[group] = barred
 	return barred
 }
 
@@ -47,10 +54,10 @@ func preferring(nodes []*candidate, good func(*candidate) bool) []*candidate {
 
 // withOneBuild returns the nodes with the build that has finished most of a job, unless it keeps failing a segment.
 // Before any has, it prefers the build that has begun, then the one with the most free slots.
-func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64) []*candidate {
+func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64, l loan) []*candidate {
 	slots := map[uint64]int{}
 	for _, c := range nodes {
-		slots[c.Builds&mask] += max(0, c.Slots-c.tasks[state.LongQueue])
+		slots[c.Builds&mask] += l.usableSlots(c)
 	}
 	if len(slots) < 2 {
 		return nodes

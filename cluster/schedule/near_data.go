@@ -39,7 +39,7 @@ func (p *planner) receiverOf(k *state.Task, r rule) *candidate {
 	}
 	job, _ := p.view.Job(k.Job)
 	upload, _ := p.view.UploadOf(&job)
-	if c := p.byID[upload.Resumable.Node]; p.willServe(c, r, need{encoders: k.Needs}) {
+	if c := p.byID[upload.Resumable.Node]; p.willServe(c, r, need{encoders: k.Needs, member: true}) {
 		return c
 	}
 	return nil

@@ -16,6 +16,7 @@ const (
 	Paused                   // it must stop its tasks
 	Silent                   // it does not respond, but may be merely slow: the grace period runs, but it keeps its tasks
 	CutOff                   // it gossips, but does not follow the log or cannot be reached
+	Calling                  // it is a helper without a host, and may be looking for another
 )
 
 // cutOffGrace is how long a node that is cut off keeps its tasks. It is longer than a disk may stall.
@@ -51,7 +52,11 @@ func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, gr
 		if nodes[k.Node] == CutOff {
 			wait, reason = grace+cutOffGrace, "its node could not be reached"
 		}
-		if now.Sub(at) >= wait && nodes[k.Node] != Silent {
+		if nodes[k.Node] == Calling { // switching a helper off is normal, so the attempt does not count
+			if now.Sub(at) >= grace+cutOffGrace {
+				lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Moved, Reason: "its node was switched off or disconnected"})
+			}
+		} else if now.Sub(at) >= wait && nodes[k.Node] != Silent {
 			lost = append(lost, state.Release{
 				Task:    k.ID,
 				Attempt: k.Attempt,

@@ -24,6 +24,7 @@ const maxExamined = 64
 type need struct {
 	encoders uint64
 	memory   float64 // bytes
+	member   bool    // no helper will do
 }
 
 type planner struct {
@@ -48,7 +49,13 @@ type planner struct {
 	shares  map[state.JobID][]Share
 
 	buildMask func(needs uint64) uint64
-	barred    map[state.JobID]map[state.NodeID]bool
+	barred    map[segmentGroup]map[state.NodeID]bool
+
+	members []*candidate               // the nodes that are no helpers
+	frames  map[state.JobID]int        // see [planner.inputBytes]
+	lent    [len(state.TaskQueues)]int // tasks on helpers
+	waiting float64                    // CPU seconds in the queue being filled; negative until they are needed
+	placed  float64                    // how many of them this plan has assigned
 }
 
 // newPlanner takes the tasks in progress from the replicated state, because the nodes' own reports
@@ -57,19 +64,22 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 	p := &planner{
 		view: v, now: now, lowest: lowest, local: m.Local, turns: m.Turns, byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
 		memory: map[string]float64{}, capable: map[uint64]int{}, shares: map[state.JobID][]Share{},
-		buildMask: m.BuildMask, barred: map[state.JobID]map[state.NodeID]bool{},
+		buildMask: m.BuildMask, barred: map[segmentGroup]map[state.NodeID]bool{}, frames: map[state.JobID]int{},
 	}
 	for _, n := range m.Nodes {
 		c := &candidate{Node: n, heapIndex: -1}
 		c.freeMemory = c.totalMemory() * (1 - n.Memory)
-		p.largest = max(p.largest, c.totalMemory())
 		p.nodes = append(p.nodes, c)
 		p.byID[n.ID] = c
-	}
-	for _, n := range v.Nodes() {
-		if c := p.byID[n.ID]; c != nil {
-			c.excluded = isExcluded(n, now)
+		if record, known := v.Worker(n.ID); known {
+			c.excluded = isExcluded(record, now)
 		}
+		if !n.Helper {
+			p.members = append(p.members, c)
+		}
+	}
+	for _, c := range preferring(p.nodes, func(c *candidate) bool { return !c.Helper }) {
+		p.largest = max(p.largest, c.totalMemory())
 	}
 	for lane := range p.busy {
 		p.busy[lane] = map[state.UserID]float64{}
@@ -84,7 +94,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 			if now.Sub(k.AssignedAt) < reportDelay {
 				memory = p.memoryOf(k)
 			}
-			c.add(k, memory)
+			p.add(c, k, memory)
 		}
 	}
 	return p
@@ -93,6 +103,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 // buildHeap builds the heap of nodes that accept tasks of that queue.
 func (p *planner) buildHeap(lane state.TaskQueue) {
 	p.lane, p.heap, p.unplaceable = lane, nodeHeap{}, map[need]bool{}
+	p.waiting, p.placed = -1, 0
 	for _, c := range p.nodes {
 		c.heapIndex = -1
 		if c.accepts(lane) {
@@ -120,11 +131,12 @@ func (p *planner) memoryOf(k *state.Task) float64 {
 
 // place returns the best node that accepts the task, or nil.
 func (p *planner) place(k *state.Task) *candidate {
-	need := need{k.Needs, p.memoryOf(k)}
+	loan := p.loanOf(k)
+	need := need{k.Needs, p.memoryOf(k), loan.refused}
 	if p.unplaceable[need] {
 		return nil
 	}
-	rule := p.rule(k)
+	rule := p.rule(k, loan, need)
 	if c := p.receiverOf(k, rule); c != nil {
 		return c
 	}
@@ -161,7 +173,7 @@ func (p *planner) place(k *state.Task) *candidate {
 	for _, c := range popped {
 		heap.Push(&p.heap, c)
 	}
-	if best == nil && !rule.strict && len(rule.barred) == 0 {
+	if best == nil && !rule.strict && len(rule.barred) == 0 && loan.bytes == 0 {
 		p.unplaceable[need] = true
 	}
 	return best
@@ -169,7 +181,7 @@ func (p *planner) place(k *state.Task) *candidate {
 
 // willServe reports whether a node is worth waiting for: it can run the task once it has a free slot.
 func (p *planner) willServe(c *candidate, r rule, n need) bool {
-	return c != nil && c.canRun(n.encoders) && !c.excluded && n.memory <= c.totalMemory() &&
+	return c != nil && c.canRun(n.encoders) && !c.excluded && n.memory <= c.totalMemory() && !(c.Helper && n.member) &&
 		!r.barred[c.ID] && !slices.Contains(r.failed, c.ID) && !slices.Contains(r.moved, c.ID)
 }
 
@@ -178,8 +190,15 @@ func (p *planner) assign(c *candidate, k *state.Task) {
 	if followsUpload(p.view, k) {
 		return
 	}
-	c.add(k, p.memoryOf(k))
+	p.add(c, k, p.memoryOf(k))
+	p.placed += cost(k)
 	p.heap.update(c, p.lane)
+}
+
+func (p *planner) add(c *candidate, k *state.Task, memory float64) {
+	if c.add(k, memory); c.Helper {
+		p.lent[k.Queue()]++
+	}
 }
 
 // sharesOf returns the nodes that store the task's input. The result is cached per job.
@@ -223,13 +242,13 @@ type rule struct {
 	moved         []state.NodeID        // nodes that it was moved off
 	strict        bool                  // never use the nodes where it failed
 	allowExcluded bool                  // also use temporarily excluded nodes
+	loan          loan
 }
 
-func (p *planner) rule(k *state.Task) rule {
-	steady := p.countCapable(k.Needs)
-	r := rule{allowExcluded: steady == 0, barred: p.barredFrom(k)}
-	if len(k.Tries) == 0 {
-		return r
+func (p *planner) rule(k *state.Task, l loan, n need) rule {
+	r := rule{allowExcluded: p.countCapable(k.Needs) == 0, barred: p.barredFrom(k, l), loan: l}
+	if l.refused {
+		r.allowExcluded = !slices.ContainsFunc(p.members, func(c *candidate) bool { return !c.excluded && c.canRun(k.Needs) })
 	}
 	for _, a := range k.Tries {
 		switch {
@@ -240,12 +259,15 @@ func (p *planner) rule(k *state.Task) rule {
 			r.failed = append(r.failed, a.Node)
 		}
 	}
+	if p.countMembers(&r, n); len(k.Tries) == 0 {
+		return r
+	}
 	wait := retryElsewhereFor
 	if k.Kind != state.Convert && slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.Cause != state.Moved && a.Cause != state.Lost }) {
 		wait = retryPartElsewhereFor
 	}
 	r.strict = len(r.failed) > 0 && p.now.Sub(k.NotBefore) < wait && slices.ContainsFunc(p.nodes, func(c *candidate) bool {
-		return p.willServe(c, rule{barred: r.barred, failed: r.failed}, need{k.Needs, p.memoryOf(k)})
+		return p.willServe(c, rule{barred: r.barred, failed: r.failed}, n)
 	})
 	r.strict = r.strict || p.now.Sub(k.NotBefore) < wait && p.savesLastAttempt(k, r.failed)
 	return r
@@ -294,6 +316,12 @@ func (p *planner) score(c *candidate, r rule, n need) (float64, bool) {
 		return 0, false
 	}
 	s := c.score
+	if c.Helper {
+		if n.member || !p.savesTime(c, r.loan) {
+			return 0, false
+		}
+		s -= r.loan.helperPenalty(c)
+	}
 	if !c.hasMemory(n.memory) {
 		if !p.mayOvercommit(c, n) {
 			return 0, false

@@ -35,6 +35,10 @@ type Node struct {
 	MemoryFree uint64  // bytes; 0 if unknown
 	Encoders   uint64  // bit set as in [state.Task.Needs]; 0 if unknown, which counts as all
 	Builds     uint64  // see [Mesh]
+
+	Helper   bool    // it is no member; see [MayLend]
+	Line     float64 // of a helper: bytes of input a second, including the time to return the output; 0 if unknown
+	DiskFree uint64  // of a helper, in bytes; 0 if unknown
 }
 
 // A Share is how much of an input a node has on its own disk, 0..1.

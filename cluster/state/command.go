@@ -216,6 +216,12 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"Sweep":          decodeAs[Sweep],
 	"RaiseLevel":     decodeAs[RaiseLevel],
 
+	"SetHostKey":      decodeAs[SetHostKey],
+	"RegisterHelper":  decodeAs[RegisterHelper],
+	"MakeHelper":      decodeAs[MakeHelper],
+	"MarkHelpersAway": decodeAs[MarkHelpersAway],
+	"RemoveHelper":    decodeAs[RemoveHelper],
+
 	"MakeUser":    decodeAs[MakeUser],
 	"ChangeUser":  decodeAs[ChangeUser],
 	"RemoveUser":  decodeAs[RemoveUser],

@@ -37,6 +37,8 @@ type ConversionRule struct {
 	Replace  bool       `json:"replace,omitempty"`
 	MinSSIM  float64    `json:"min_ssim,omitempty"` // that a video needs to replace its original
 
+	AllowsHelpers bool `json:"allows_helpers,omitempty"` // to convert for it although it replaces; since [FilmLevel]
+
 	Target   string `json:"target"` // the same for rules whose results are the same
 	Paused   bool   `json:"paused,omitempty"`
 	Full     bool   `json:"full,omitempty"`     // a result did not fit within MaxBytes, and no version has gone since
@@ -66,12 +68,18 @@ var conversionRules = table[ConversionRule]{Table: memdb.Table[ConversionRule]{
 	},
 }}
 
-// AddRule creates a rule. If the owner has one that does the same for the same files, it returns that one.
+// AddRule creates a rule. If the owner has one that does the same for the same files, it returns that one, with the
+// new AllowsHelpers.
 type AddRule struct {
 	Rule ConversionRule `json:"rule"`
 }
 
-func (AddRule) level() int { return AutomationLevel }
+func (c AddRule) level() int {
+	if c.Rule.AllowsHelpers {
+		return FilmLevel
+	}
+	return AutomationLevel
+}
 
 func (c AddRule) apply(t *tx) (string, error) {
 	r := c.Rule.WithTarget()
@@ -83,6 +91,10 @@ func (c AddRule) apply(t *tx) (string, error) {
 	}
 	others := slices.DeleteFunc(slices.Collect(t.view().RulesOf(r.Owner)), func(other *ConversionRule) bool { return other.Removed })
 	if i := slices.IndexFunc(others, func(other *ConversionRule) bool { return other.request() == r.request() }); i >= 0 {
+		if same := *others[i]; same.AllowsHelpers != r.AllowsHelpers {
+			same.AllowsHelpers = r.AllowsHelpers
+			conversionRules.put(t, &same)
+		}
 		return string(others[i].ID), nil
 	}
 	if len(others) >= MaxConversionRules {

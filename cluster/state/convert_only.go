@@ -44,10 +44,10 @@ func (v *View) CheckConvertOnly(id NodeID) error {
 	return nil
 }
 
-// IsConvertOnly reports whether id is a member that only converts.
+// IsConvertOnly reports whether id is a helper, or a member that only converts.
 func (v *View) IsConvertOnly(id NodeID) bool {
-	n := nodes.Get(v.records, "id", key(string(id)))
-	return n != nil && n.ConvertOnly
+	n, _ := v.Worker(id)
+	return n.ConvertOnly
 }
 
 // StorageNodes returns the nodes that are not convert-only, sorted by name.

@@ -33,6 +33,8 @@ type Ticket struct {
 	ExpiresAt time.Time `json:"expires_at"`
 	Uses      int       `json:"uses,omitempty"` // of a join code
 
+	ConvertOnly bool `json:"convert_only,omitempty"` // the join code admits only helpers, and never gives the secret; since [FilmLevel]
+
 	// For an invitation, since [InvitationLevel].
 	Library bool `json:"library,omitempty"` // the new user gets access to the creator's whole library
 	More    int  `json:"more,omitempty"`    // how many accounts it may create after the next one

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"iter"
 	"time"
 )
@@ -8,6 +9,8 @@ import (
 const (
 	// JoinCodeTime is how long a join code is valid.
 	JoinCodeTime = time.Hour
+	// MaxConvertOnlyCodeTime is how long a convert-only code can be valid.
+	MaxConvertOnlyCodeTime = 365 * 24 * time.Hour
 	// MaxJoinCodes is the maximum number of valid join codes.
 	MaxJoinCodes = 1000
 )
@@ -24,20 +27,32 @@ type AddJoinCode struct {
 	ID TicketID  `json:"id"`
 	By UserID    `json:"by"`
 	At time.Time `json:"at"`
+
+	ConvertOnly bool          `json:"convert_only,omitempty"` // see [Ticket]
+	For         time.Duration `json:"for,omitempty"`          // only with ConvertOnly; 0: JoinCodeTime
 }
 
-func (AddJoinCode) level() int { return DurableLevel }
+func (c AddJoinCode) level() int {
+	if c.ConvertOnly || c.For != 0 {
+		return FilmLevel
+	}
+	return DurableLevel
+}
 
 func (c AddJoinCode) apply(t *tx) (string, error) {
 	switch view := t.view(); {
 	case !view.mayIssueTickets(c.By):
 		return "", Errorf(Denied, "only an administrator may do that")
+	case c.For != 0 && !c.ConvertOnly:
+		return "", InvalidField("hours", "works only with convert_only: a code that gives the secret is valid for an hour")
+	case c.For < 0 || c.For > MaxConvertOnlyCodeTime:
+		return "", InvalidField("hours", "must be from 1 to %d", int(MaxConvertOnlyCodeTime.Hours()))
 	case view.Rotation().Phase != SecretStable:
 		return "", errRotating
 	case len(collect(view.JoinCodes(c.At))) >= MaxJoinCodes:
 		return "", Errorf(Conflict, "there are %d join codes already: use one code for several nodes, or revoke some", MaxJoinCodes)
 	}
-	tickets.put(t, &Ticket{ID: c.ID, User: newNodes, By: c.By, CreatedAt: c.At, ExpiresAt: c.At.Add(JoinCodeTime)})
+	tickets.put(t, &Ticket{ID: c.ID, User: newNodes, By: c.By, CreatedAt: c.At, ExpiresAt: c.At.Add(cmp.Or(c.For, JoinCodeTime)), ConvertOnly: c.ConvertOnly})
 	return string(c.ID), nil
 }
 
@@ -51,7 +66,7 @@ func (UseJoinCode) level() int { return DurableLevel }
 
 func (c UseJoinCode) apply(t *tx) (string, error) {
 	x, valid := t.view().JoinCode(c.ID, c.At)
-	if !valid {
+	if !valid || x.ConvertOnly {
 		return "", ErrJoinCode
 	}
 	x.Uses++

@@ -50,7 +50,7 @@ type ChangeNode struct {
 func (ChangeNode) level() int { return DurableLevel }
 
 func (c ChangeNode) apply(t *tx) (string, error) {
-	n, ok := t.view().Node(c.ID)
+	n, ok := t.view().Worker(c.ID)
 	if !ok {
 		return "", Errorf(NotFound, "no such node")
 	}
@@ -62,6 +62,6 @@ func (c ChangeNode) apply(t *tx) (string, error) {
 			return "", InvalidField("hours", "%q: must be a period such as 22:00-07:00, or up to %d of them with commas", Shorten(string(n.Hours)), maxPeriods)
 		}
 	}
-	nodes.put(t, &n)
+	t.updateNode(c.ID, func(old *Node) { *old = n })
 	return string(c.ID), nil
 }

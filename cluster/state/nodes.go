@@ -40,6 +40,10 @@ type Node struct {
 	Hours       Hours `json:"hours,omitempty"`
 	UTCOffset   int   `json:"utc_offset,omitempty"` // of its time zone, in seconds
 
+	// Only of a helper.
+	AwaySince   time.Time `json:"away_since,omitzero"`    // see [MarkHelpersAway]
+	KnowsSecret bool      `json:"knows_secret,omitempty"` // it has joined with the current secret
+
 	Suspicions  int       `json:"suspicions,omitempty"`  // consecutive failed attempts
 	SucceededAt time.Time `json:"succeeded_at,omitzero"` // last successful attempt
 	SuspectedAt time.Time `json:"suspected_at,omitzero"` // first of the consecutive failures
@@ -80,9 +84,11 @@ func (t *tx) recordFailure(k *Task, at time.Time) {
 
 // othersSucceed reports whether an attempt has succeeded on another node since the given time.
 func (t *tx) othersSucceed(but NodeID, since time.Time) bool {
-	for n := range nodes.Each(t.records, "id", "") {
-		if n.ID != but && !n.SucceededAt.Before(since) && !n.SucceededAt.IsZero() {
-			return true
+	for _, tb := range []*table[Node]{&nodes, &helpers} {
+		for n := range tb.Each(t.records, "id", "") {
+			if n.ID != but && !n.SucceededAt.Before(since) && !n.SucceededAt.IsZero() {
+				return true
+			}
 		}
 	}
 	return false
@@ -184,9 +190,9 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 	}
 	n := Node{ID: c.ID, JoinedAt: c.At, ConvertOnly: c.ConvertOnly}
 	old := nodes.Get(t.records, "id", key(string(c.ID)))
-	if old != nil {
+	if _, helper := t.view().Helper(c.ID); old != nil {
 		n = *old
-	} else if c.Known {
+	} else if c.Known || helper {
 		return "", Errorf(NotFound, "node %s was removed from this mesh: start it as a new node, with an empty data directory", c.Name)
 	} else if t.view().Rotation().Phase != SecretStable {
 		return "", errRotating
@@ -196,6 +202,7 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 			"node %s has a different key than when it joined: start it with the node-key file from its own data directory, or as a new node with an empty data directory", n.Name)
 	}
 	n = c.updated(n)
+	t.makeRoomFor(&n, c.At)
 	nodes.put(t, &n)
 	return string(n.ID), nil
 }
@@ -209,8 +216,8 @@ type DrainNode struct {
 }
 
 func (c DrainNode) apply(t *tx) (string, error) {
-	old := nodes.Get(t.records, "id", key(string(c.ID)))
-	if old == nil {
+	old, ok := t.view().Worker(c.ID)
+	if !ok {
 		return "", Errorf(NotFound, "no such node")
 	}
 	if !old.DrainingAt.IsZero() {
@@ -235,7 +242,7 @@ type UndrainNode struct {
 }
 
 func (c UndrainNode) apply(t *tx) (string, error) {
-	if nodes.Get(t.records, "id", key(string(c.ID))) == nil {
+	if _, ok := t.view().Worker(c.ID); !ok {
 		return "", Errorf(NotFound, "no such node")
 	}
 	t.updateNode(c.ID, func(n *Node) { n.DrainingAt = time.Time{} })
@@ -253,30 +260,41 @@ func (c RemoveNode) apply(t *tx) (string, error) {
 	if n == nil {
 		return "", Errorf(NotFound, "no such node")
 	}
-	for _, k := range collect(tasks.Each(t.records, "node", key(string(c.ID)))) {
-		if j := jobs.Get(t.records, "id", key(string(k.Job))); j != nil {
-			t.endAttempt(k, j, attemptEnd{cause: Moved, reason: "the node was removed from the mesh", at: c.At, notBefore: c.At})
-		}
-	}
-	for _, s := range collect(t.view().SourcesOf(c.ID)) {
+	t.dropNode(n, c.At)
+	t.noteSecretExposed(n)
+	return string(n.ID), nil
+}
+
+func (t *tx) dropNode(n *Node, at time.Time) {
+	t.releaseTasksOf(n.ID, at)
+	for _, s := range collect(t.view().SourcesOf(n.ID)) {
 		gone := *s
-		gone.AwayAt = c.At
+		gone.AwayAt = at
 		sources.put(t, &gone)
 	}
 	if p := syncs.Get(t.records, "id", key(string(n.ID))); p != nil {
 		syncs.drop(t, p)
 	}
 	nodes.drop(t, n)
-	t.noteSecretExposed(n)
-	return string(n.ID), nil
 }
 
-// updateNode applies change to the record of a node, if it exists.
+// releaseTasksOf queues the tasks of a node that is removed.
+func (t *tx) releaseTasksOf(id NodeID, at time.Time) {
+	for _, k := range collect(tasks.Each(t.records, "node", key(string(id)))) {
+		if j := jobs.Get(t.records, "id", key(string(k.Job))); j != nil {
+			t.endAttempt(k, j, attemptEnd{cause: Moved, reason: "the node was removed from the mesh", at: at, notBefore: at})
+		}
+	}
+}
+
+// updateNode applies change to the record of a member or a helper, if it exists.
 func (t *tx) updateNode(id NodeID, change func(*Node)) {
-	if old := nodes.Get(t.records, "id", key(string(id))); old != nil {
-		n := *old
-		change(&n)
-		nodes.put(t, &n)
+	for _, tb := range []*table[Node]{&nodes, &helpers} {
+		if old := tb.Get(t.records, "id", key(string(id))); old != nil {
+			n := *old
+			change(&n)
+			tb.put(t, &n)
+		}
 	}
 }
 

@@ -54,7 +54,7 @@ func (t *tx) redoParts(j *Job, chosen func(*Task) bool, reason string, at time.T
 // of those pictures were checked.
 func (t *tx) pauseFaultyNode(id NodeID, at time.Time) {
 	const reason = "a node made wrong pictures, so its work is repeated"
-	if n, _ := t.view().Node(id); n.Faulty {
+	if n, _ := t.view().Worker(id); n.Faulty {
 		return
 	}
 	t.updateNode(id, func(n *Node) { n.Paused, n.Faulty = true, true })

@@ -167,6 +167,11 @@ func (c SwitchSecret) apply(t *tx) (string, error) {
 		// Only members know the next secret, because removing a node would have aborted the
 		// preparation.
 		r.Phase, r.SwitchedAt, r.KnownTo = SecretSwitching, c.At, nil
+		for _, n := range collect(t.view().Helpers()) {
+			if n.KnowsSecret {
+				t.updateNode(n.ID, func(n *Node) { n.KnowsSecret = false })
+			}
+		}
 	}
 	rotations.put(t, &r)
 	return r.Next, nil
@@ -206,14 +211,18 @@ const maxKnownTo = 100
 // preparing, because the node may know the next secret too.
 func (t *tx) noteSecretExposed(removed *Node) {
 	r := t.rotation()
-	if r.KnownTo = append(r.KnownTo, removed.Name); len(r.KnownTo) > maxKnownTo {
-		r.KnownTo = r.KnownTo[1:]
-	}
+	r.addKnownTo(removed.Name)
 	if r.Phase == SecretPreparing {
 		r.Phase, r.Next, r.Prepared = SecretStable, "", nil
 		r.Canceled = "node " + removed.Name + " was removed, and may have the next secret: rotate again"
 	}
 	rotations.put(t, &r)
+}
+
+func (r *Rotation) addKnownTo(name string) {
+	if r.KnownTo = append(r.KnownTo, name); len(r.KnownTo) > maxKnownTo {
+		r.KnownTo = r.KnownTo[1:]
+	}
 }
 
 // appendUnique appends id to ids unless it is already there.

@@ -69,7 +69,7 @@ var tables = [][]anyTable{
 	7:  {&losses, &recoveries, &auditLog, &folders, &sidecars, &sources, &ratings, &playQueues, &multipartUploads, &multipartParts},
 	8:  {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
 	9:  {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
-	10: {&successions},
+	10: {&successions, &helpers, &hostKeys},
 }
 
 func (tb *table[T]) tableName() string { return tb.Name }

@@ -93,7 +93,7 @@ type NodeStatus struct {
 	Name  string `json:"name"`
 	Role  string `json:"role"`  // leader, voter, nonvoter
 	State string `json:"state"` // alive, suspect, dead, left
-	URL   string `json:"url"`   // URL of its API: scheme://host:port
+	URL   string `json:"url"`   // URL of its API: scheme://host:port; empty for a convert-only node
 	Self  bool   `json:"self,omitempty"`
 
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
@@ -136,6 +136,7 @@ type NodeStatus struct {
 	NetTx     uint64    `json:"net_tx,omitzero"`     // bytes per second
 	Latency   float64   `json:"latency,omitzero"`    // round trip from the node that answers, in seconds
 	Loss      float64   `json:"loss,omitzero"`       // share of that node's recent pings without an answer, 0 to 1
+	Line      uint64    `json:"line,omitzero"`       // of a convert-only node: bytes of input per second that its line carries
 	Tasks     int       `json:"tasks,omitzero"`      // running tasks
 	Slots     int       `json:"slots,omitzero"`      // maximum number of concurrent tasks
 	LoadScore int       `json:"load_score,omitzero"` // 0 idle to 100 full

@@ -104,6 +104,8 @@ type Env struct {
 
 	StartNode func(ctx context.Context, key string) (TempNode, error) // for malla transcode without a server; nil if unsupported
 
+	StartInvitingNode func(ctx context.Context, key string) (TempNode, error) // like StartNode, for --invite
+
 	ctx      context.Context // cancels the commands
 	sessions []*session      // opened by commands
 }

@@ -3,14 +3,18 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"malla/cluster/joincode"
+	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // NearNode extends [AtNode] for commands that people need before they have logged in.
@@ -33,6 +37,10 @@ func (n NearNode) signedIn(env *Env) (*session, error) {
 // NodesInviteCmd creates, lists and revokes join codes.
 type NodesInviteCmd struct {
 	NearNode
+	ConvertOnly bool   `xor:"action" help:"Create a code for computers that only convert. They get no secret, no accounts and no stored files."`
+	For         string `placeholder:"TIME" help:"How long a convert-only code works, such as 12h or 30d. Default: 1h."`
+	URL         string `name:"url" placeholder:"URL" help:"Address at which convert-only nodes reach the mesh, if that is a proxy or a forwarded port."`
+
 	List   bool    `xor:"action" help:"List the valid join codes."`
 	Revoke *string `xor:"action" placeholder:"ID" help:"Revoke a code, given by its id from the list or in full."`
 }
@@ -40,10 +48,11 @@ type NodesInviteCmd struct {
 // Help is shown by --help.
 func (NodesInviteCmd) Help() string {
 	return `Prints the command that starts a new node of this mesh. Its join code works for an hour,
-for any number of nodes. Anyone with it gets the mesh secret and all files, so treat it
-like a password. For administrators, or with --data on the machine of a running node.
+for any number of nodes. For administrators, or with --data on the machine of a running node.
 
+` + kindsOfNode + `
     malla nodes invite
+    malla nodes invite --convert-only
     sudo malla nodes invite --data /var/lib/malla
     malla nodes invite --json | jq -r .code
     malla nodes invite --list
@@ -58,6 +67,12 @@ func (c NodesInviteCmd) Run(env *Env, s *session) error {
 	case c.Revoke != nil:
 		return c.revoke(env, s, *c.Revoke)
 	}
+	if c.ConvertOnly {
+		return c.inviteConvertOnly(env, s)
+	}
+	if c.For != "" || c.URL != "" {
+		return Usage("--for and --url work only with --convert-only")
+	}
 	made, err := s.CreateJoinCode(env.ctx)
 	if err != nil {
 		return err
@@ -67,8 +82,28 @@ func (c NodesInviteCmd) Run(env *Env, s *session) error {
 		if !slices.ContainsFunc(made.Addresses, reachesOut) {
 			where = "within an hour, with another --data. For other machines, first restart the node with --advertise"
 		}
-		fmt.Fprintf(env.Stderr, "Run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n",
-			where, sanitize(strings.Join(made.Addresses, " or ")))
+		fmt.Fprintf(env.Stderr, "%s\nFor a storing node, run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n",
+			kindsOfNode, where, sanitize(strings.Join(made.Addresses, " or ")))
+	}
+	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))
+}
+
+const kindsOfNode = `A storing node keeps copies and votes: it knows everything, and should stay on.
+A convert-only node (--convert-only) only encodes: it can be any computer, and can be switched off.
+`
+
+func (c NodesInviteCmd) inviteConvertOnly(env *Env, s *session) error {
+	valid, err := ParseDuration(cmp.Or(c.For, "1h"))
+	if err != nil || valid < time.Hour || valid > state.MaxConvertOnlyCodeTime {
+		return Usage("--for %q: use a time from 1h to 365d", sanitize(c.For))
+	}
+	made, err := s.CreateJoinCodeFor(env.ctx, api.JoinCodeRequest{ConvertOnly: true, Hours: int(math.Ceil(valid.Hours())), URL: c.URL})
+	if err != nil {
+		return err
+	}
+	if !c.JSON {
+		fmt.Fprintf(env.Stderr, "%s\nFor a convert-only node, run this on each computer before %s.\nIt connects to %s. It sees the films that it encodes.\n\n",
+			kindsOfNode, formatTime(made.ExpiresAt), sanitize(strings.Join(made.Addresses, " or ")))
 	}
 	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))
 }
@@ -84,9 +119,10 @@ func (c NodesInviteCmd) list(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "BY", "USES", "ENDS"}}
+	rows := [][]string{{"ID", "BY", "USES", "ENDS", "FOR"}}
 	for _, x := range all {
-		rows = append(rows, []string{x.ID[:min(shownID, len(x.ID))], cmp.Or(x.By, "(--data)"), strconv.Itoa(x.Uses), formatTime(x.ExpiresAt)})
+		kind := map[bool]string{false: "storing nodes", true: "convert-only nodes"}[x.ConvertOnly]
+		rows = append(rows, []string{x.ID[:min(shownID, len(x.ID))], cmp.Or(x.By, "(--data)"), strconv.Itoa(x.Uses), formatTime(x.ExpiresAt), kind})
 	}
 	return c.printList(env, all, rows, "No join codes.")
 }

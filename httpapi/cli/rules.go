@@ -104,11 +104,12 @@ type RulesAddCmd struct {
 	MinBitrate string   `placeholder:"RATE" help:"Only files with at least this many bits per second, such as 8M."`
 	MinAge     int      `placeholder:"DAYS" help:"Only files that are at least this old."`
 
-	Limit   string  `placeholder:"SIZE" help:"Storage limit for the versions, such as 100GB."`
-	Replace bool    `help:"Replace uploaded originals. They go to the trash."`
-	MinSSIM float64 `name:"min-ssim" placeholder:"NUMBER" help:"Quality that a video needs to replace its original (default 0.98)."`
-	DryRun  bool    `short:"n" help:"Only show what the rule would do."`
-	Yes     bool    `short:"y" help:"Do not ask before adding a rule with --replace."`
+	Limit            string  `placeholder:"SIZE" help:"Storage limit for the versions, such as 100GB."`
+	Replace          bool    `help:"Replace uploaded originals. They go to the trash."`
+	MinSSIM          float64 `name:"min-ssim" placeholder:"NUMBER" help:"Quality that a video needs to replace its original (default 0.98)."`
+	AllowConvertOnly bool    `help:"With --replace, let convert-only nodes encode too. You must trust their owners."`
+	DryRun           bool    `short:"n" help:"Only show what the rule would do."`
+	Yes              bool    `short:"y" help:"Do not ask before adding a rule with --replace."`
 }
 
 // amount parses a size or a rate such as 8M. An empty text is 0.
@@ -123,7 +124,7 @@ func amount(flag, text string) (int64, error) {
 func (c RulesAddCmd) request(env *Env, s *session) (ask api.NewRule, err error) {
 	ask = api.NewRule{
 		Preset: c.Preset, NextEpisodes: c.NextEpisodes, Codecs: c.Codec, NotCodecs: c.NotCodec, MinHeight: c.MinHeight, MaxHeight: c.MaxHeight,
-		MinAgeDays: c.MinAge, Replace: c.Replace, MinSSIM: c.MinSSIM,
+		MinAgeDays: c.MinAge, Replace: c.Replace, MinSSIM: c.MinSSIM, AllowConvertOnly: c.AllowConvertOnly,
 	}
 	if ask.MinBitRate, err = amount("--min-bitrate", c.MinBitrate); err != nil {
 		return ask, err

@@ -24,6 +24,7 @@ type TranscodeCmd struct {
 	Purpose     string `short:"p" placeholder:"NAME" help:"Use a preset, which sets the format and options."`
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
 	Estimate    bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
+	Invite      bool   `help:"Print a command with which other computers help to encode."`
 	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
@@ -40,10 +41,11 @@ func (c TranscodeCmd) Help() string {
 	return `Sends a file or a folder to the mesh, encodes it on all nodes, and writes the result to
 this machine. Nothing is added to your library. Run the same command again to resume:
 finished files and segments are not encoded twice. If you have not logged in to a mesh,
-the command uses only this machine.
+the command uses this machine, and with --invite any other that joins it.
 
     malla transcode holiday.mov holiday.mp4
     malla transcode film.mkv small.mkv --video-codec av1 --audio-languages en,es
+    malla transcode film.mkv small.mkv --video-codec av1 --invite
     malla transcode ~/Music ~/Phone --format opus
 ` + formatsHelp(c.known)
 }
@@ -52,14 +54,10 @@ the command uses only this machine.
 type TempNode struct {
 	URL, Token string
 	Files      LocalFiles            // nil: sources are uploaded to it
+	Code       string                // with which other computers join it; only if it was asked to invite
 	Resumed    bool                  // it has the data of an earlier command
 	Stop       func(keep bool) error // keep: leave its data for the next command with that key
 }
-
-const addMachines = `No server is configured, so only this machine encodes. To add machines:
-  here:        malla serve, create your account, malla login, then malla nodes invite
-  on each one: malla serve --join CODE --convert-only
-`
 
 // Run converts the source.
 func (c TranscodeCmd) Run(env *Env) (err error) {
@@ -89,12 +87,13 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	}
 	plan.format, plan.extensions = ask.OutputFormat, c.known.Extensions
 	t := newTranscoder(env, s, plan, ask, c)
+	code := ""
 	if s.Client == nil {
-		fmt.Fprint(env.Stderr, addMachines)
-		node, failed := env.StartNode(env.ctx, digestOf(cacheKey(c.Source), cacheKey(c.Destination)))
+		node, failed := c.startNode(env)
 		if failed != nil {
 			return fmt.Errorf("start a temporary node: %w", failed)
 		}
+		code = node.Code
 		s.Client, t.alone, t.local = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true, node.Files
 		defer func() {
 			unused := node.Resumed && (err != nil || c.Estimate || c.DryRun) // this command may not have got to the earlier work
@@ -109,6 +108,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	}
 	if c.DryRun {
 		return t.dryRun(env.ctx)
+	}
+	if c.Invite {
+		inviteHelpers(env, s, code)
 	}
 	return t.run(env.ctx)
 }

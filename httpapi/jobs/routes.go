@@ -19,10 +19,11 @@ type Server struct {
 	Check     func(state.Conversion) error // validates the format and the options; may be nil
 	Progress  Progress                     // nil: running jobs show no progress
 	Formats   api.Conversions
-	Extension func(name string) string  // of a media file, with the dot
-	Queued    func()                    // counts a new job
-	Ready     func() error              // why this node cannot commit changes
-	Missing   func(needs uint64) string // why no node takes a task with these needs; may be nil
+	Extension func(name string) string                               // of a media file, with the dot
+	Queued    func()                                                 // counts a new job
+	Ready     func() error                                           // why this node cannot commit changes
+	WaitsFor  func(*state.View) func(*state.Job, *state.Task) string // replaces Missing; may be nil
+	Missing   func(needs uint64) string                              // why no node takes a task with these needs; may be nil
 
 	// These may be nil.
 	Nodes       func() []api.NodeStatus

@@ -33,6 +33,7 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 		return r, err
 	}
 	r = state.ConversionRule{Owner: c.UserID(), NextEpisodes: ask.NextEpisodes, MaxBytes: ask.MaxBytes, Replace: ask.Replace, CreatedAt: c.Env.Now().UTC()}
+	r.AllowsHelpers = ask.AllowConvertOnly
 	r.If = state.Conditions{MinHeight: ask.MinHeight, MaxHeight: ask.MaxHeight, MinBitRate: ask.MinBitRate, MinAgeDays: ask.MinAgeDays}
 	if r.If.Codecs, err = codecNames("codecs", ask.Codecs); err != nil {
 		return r, err
@@ -85,6 +86,8 @@ func checkRuleFields(ask *api.NewRule) error {
 		return state.InvalidField("replace", "works only with a folder")
 	case ask.Replace && ask.MaxBytes != 0:
 		return state.InvalidField("max_bytes", "limits versions, and a rule with replace makes none: leave it out")
+	case ask.AllowConvertOnly && !ask.Replace:
+		return state.InvalidField("allow_convert_only", "is needed only with replace: leave it out")
 	case ask.MinSSIM != 0 && !ask.Replace:
 		return state.InvalidField("min_ssim", "works only with replace: leave it out")
 	case ask.MinSSIM != 0 && (ask.MinSSIM < lowestMinSSIM || ask.MinSSIM > 1):
@@ -246,6 +249,8 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 			MaxHeight:    r.If.MaxHeight,
 			MinBitRate:   r.If.MinBitRate,
 			MinAgeDays:   r.If.MinAgeDays,
+
+			AllowConvertOnly: r.AllowsHelpers,
 		},
 		Converting: v.CountRuleFiles(r.ID, state.Converting), Versions: v.CountRuleFiles(r.ID, state.HasVersion), Bytes: v.RuleBytes(r.ID),
 		Failed: v.CountRuleFiles(r.ID, state.ConversionFailed), Skipped: v.CountRuleFiles(r.ID, state.ConversionSkipped), Replaced: r.Replaced, Saved: r.Saved,

@@ -251,7 +251,7 @@ func taskFraction(k *state.Task, progress map[state.TaskID]api.TaskProgress) flo
 
 // nodeName returns the name of a node, or its ID if it was removed.
 func nodeName(view *state.View, id state.NodeID) string {
-	if n, ok := view.Node(id); ok {
+	if n, ok := view.Worker(id); ok {
 		return n.Name
 	}
 	return string(id)

@@ -20,9 +20,10 @@ type Server struct {
 	History *History
 	Look    func() // called when a client views the nodes, so that a failure is detected sooner
 
-	NewJoinCode func() joincode.Code                                     // may be nil
-	Shrink      ShrinkFunc                                               // may be nil
-	Backup      func(ctx context.Context, w io.Writer, files bool) error // may be nil
+	NewJoinCode   func() joincode.Code                                             // may be nil
+	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // may be nil
+	Shrink        ShrinkFunc                                                       // may be nil
+	Backup        func(ctx context.Context, w io.Writer, files bool) error         // may be nil
 }
 
 // Routes returns the routes about nodes.
@@ -152,7 +153,8 @@ func (s *Server) Routes() []endpoint.Group {
 				ID:   "createJoinCode",
 				Text: "Create a code with which new nodes join",
 				More: "Pass `code` to `malla serve --join`. It works for an hour, for any number of nodes, and gives " +
-					"them the mesh secret.",
+					"them the mesh secret. With `convert_only`, it never does: such a node only converts, and can be revoked. The body may be empty.",
+				Takes: api.JoinCodeRequest{ConvertOnly: true},
 				Gives: api.JoinCode{},
 			},
 		},

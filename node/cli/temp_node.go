@@ -22,6 +22,15 @@ import (
 // StartTempNode starts a node in this process that only this machine can reach. Its data is in the
 // user's cache under key, so that the same command finds its finished segments again.
 func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
+	return startTempNode(ctx, key, false)
+}
+
+// StartInvitingNode is like [StartTempNode], but convert-only nodes on other machines can join that node.
+func StartInvitingNode(ctx context.Context, key string) (cli.TempNode, error) {
+	return startTempNode(ctx, key, true)
+}
+
+func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return cli.TempNode{}, err
@@ -33,6 +42,9 @@ func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
 		return cli.TempNode{}, err
 	}
 	cfg := tempNodeConfig(filepath.Join(dir, "data"))
+	if invites {
+		cfg.Invite, cfg.NoDiscovery = filepath.Join(cache, "malla", "invited.json"), os.Getenv("MALLA_NO_DISCOVERY") != ""
+	}
 	_, missing := os.Stat(cfg.Data)
 	n, err := node.New(cfg)
 	if err != nil {
@@ -50,7 +62,15 @@ func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
 	if err != nil {
 		return cli.TempNode{}, errors.Join(err, stop(true))
 	}
-	return cli.TempNode{URL: n.URL(), Token: token, Files: localFiles{n.LocalFiles()}, Resumed: missing == nil, Stop: stop}, nil
+	started := cli.TempNode{URL: n.URL(), Token: token, Files: localFiles{n.LocalFiles()}, Resumed: missing == nil, Stop: stop}
+	if invites {
+		code, err := n.InvitationCode(ctx)
+		if err != nil {
+			return cli.TempNode{}, errors.Join(err, stop(true))
+		}
+		started.Code = code.Text()
+	}
+	return started, nil
 }
 
 // removeTempNode removes all that a stopped node has written.

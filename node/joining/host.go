@@ -161,7 +161,7 @@ func (h *Host) use(ctx context.Context, ask request, from string) error {
 		return err
 	}
 	view, id, now := h.cfg.State.View(), state.TicketID(ask.Token.ID()), h.cfg.Now().UTC()
-	if _, valid := view.JoinCode(id, now); !valid {
+	if code, valid := view.JoinCode(id, now); !valid || code.ConvertOnly {
 		return state.ErrJoinCode
 	}
 	entry := state.AuditEntry{Kind: state.JoinCodeUsed, At: now, From: from, What: fmt.Sprintf("%.8s on %s", id, ask.Name)}

@@ -42,6 +42,19 @@ func (w Welcome) Seeds() (seeds []string) {
 	return seeds
 }
 
+// URLs returns the addresses at which a helper reaches the members that are running.
+func (w Welcome) URLs() (all []string) {
+	for i, m := range w.Members {
+		if i == 0 && w.From.IsValid() {
+			m.HTTP = WithPortOf(netip.AddrPortFrom(w.From, 0).String(), m.HTTP)
+		}
+		if m.Alive {
+			all = append(all, "http://"+m.HTTP)
+		}
+	}
+	return all
+}
+
 // Redeem asks the nodes in a code for the secret, for a node with the given name. Unless the error
 // is [ErrRefused], it tries again until patience has passed.
 func Redeem(ctx context.Context, sockets transport.Sockets, code joincode.Code, name string, patience time.Duration) (Welcome, error) {

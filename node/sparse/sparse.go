@@ -45,7 +45,7 @@ func (f *File) Name() string { return f.file.Name() }
 
 // Lacks returns how many bytes of the spans are not filled.
 func (f *File) Lacks(spans ...media.Span) (n int64) {
-	for _, s := range subtractSpans(alignSpans(spans, f.size), f.filled) {
+	for _, s := range subtractSpans(Align(spans, f.size), f.filled) {
 		n += s.To - s.From
 	}
 	return n
@@ -53,7 +53,7 @@ func (f *File) Lacks(spans ...media.Span) (n int64) {
 
 // Fill copies the unfilled parts of the spans from src, which has the complete contents.
 func (f *File) Fill(src io.ReadSeeker, spans ...media.Span) error {
-	wanted := alignSpans(spans, f.size)
+	wanted := Align(spans, f.size)
 	for _, s := range subtractSpans(wanted, f.filled) {
 		if _, err := src.Seek(s.From, io.SeekStart); err != nil {
 			return err
@@ -112,8 +112,8 @@ func (f *File) touched(skipped int64) []media.Span {
 	return all
 }
 
-// alignSpans aligns spans to pages, clips them to size, and returns them sorted and disjoint.
-func alignSpans(spans []media.Span, size int64) []media.Span {
+// Align aligns spans to pages, clips them to size, and returns them sorted and disjoint.
+func Align(spans []media.Span, size int64) []media.Span {
 	var all []media.Span
 	for _, s := range spans {
 		s.From = max(0, s.From) / page * page

@@ -24,7 +24,7 @@ func TestSpansAreInOrderAndApart(t *testing.T) {
 		{"spans that touch", []media.Span{{From: 3 * page, To: 4 * page}, {From: 0, To: page}, {From: page, To: page + 1}}, 9 * page,
 			[]media.Span{{From: 0, To: 2 * page}, {From: 3 * page, To: 4 * page}}},
 	} {
-		if got := fmt.Sprint(alignSpans(row.in, row.size)); got != fmt.Sprint(row.want) {
+		if got := fmt.Sprint(Align(row.in, row.size)); got != fmt.Sprint(row.want) {
 			t.Errorf("%s: %s, want %v", row.name, got, row.want)
 		}
 	}

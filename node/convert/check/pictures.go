@@ -36,9 +36,25 @@ func (t Thumbnails) Compare(p plan.Plan, x media.Index) error {
 		why = fmt.Sprintf("a picture differs by %.1f of 255 levels, and %.1f are allowed", off, most)
 	}
 	if why != "" {
-		return &ffmpeg.Error{Kind: ffmpeg.WrongPictures, Msg: "FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the memory.", Log: why}
+		return WrongPictures(why)
 	}
 	return nil
+}
+
+// WrongPictures returns an [ffmpeg.ErrWrongPictures] with details for the log.
+func WrongPictures(why string) error {
+	const msg = "FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the memory."
+	return &ffmpeg.Error{Kind: ffmpeg.WrongPictures, Msg: msg, Log: why}
+}
+
+// ShowsOneOf reports whether a thumbnail of a result looks like one of the input's. With burned, those lack the subtitles.
+func ShowsOneOf(p plan.Plan, result, source []byte, burned bool) bool {
+	const anyBitrate = 16 // the tolerance if the quality is not known
+	pixels := thumbPlane
+	if burned {
+		pixels /= 2
+	}
+	return len(result) == thumbBytes && worstDifference(result, source, pixels) <= max(anyBitrate, pictureTolerance(p))
 }
 
 // comparedPixels returns how many pixels of a thumbnail must match. Each run of FFmpeg may show a burned-in

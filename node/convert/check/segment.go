@@ -59,3 +59,12 @@ func WindowFlaw(p plan.Plan, t plan.Timeline, part media.Segment, got []int64) s
 	}
 	return ""
 }
+
+// SegmentStream returns [ffmpeg.ErrBadOutput] unless a segment has only a video of the planned codec and size.
+func SegmentStream(p plan.Plan, made media.Info) error {
+	if made.Container != media.MOV || len(made.Streams) != 1 {
+		return badOutput("it is not a segment")
+	}
+	made.Duration = 0 // its timestamps tell more than the mean rate
+	return checkVideo(p, made)
+}

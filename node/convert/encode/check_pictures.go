@@ -23,6 +23,9 @@ const (
 	fullPictures               = 12   // spread over a segment, if the budget allows decoding all of it
 )
 
+// thumbnailFilter ends a chain of filters.
+var thumbnailFilter = fmt.Sprintf(",format=yuv420p,scale=%[1]d:%[1]d:flags=area:out_range=tv,format=yuv444p", check.ThumbSide)
+
 // A checkBudget limits the CPU time of full checks to a share of the time spent on encoding.
 type checkBudget struct {
 	mu      sync.Mutex // guards the field below
@@ -119,7 +122,7 @@ func (c pictureCheck) args(frames []int, source, result string) []string {
 	a.part.Start = cut.zero - c.index.FileStart
 	a.part.Cut = fmt.Sprintf(`%s%strim=end_pts=%d,select=(%s)*not(lte(pts\,prev_selected_pts)),`,
 		a.indexTicksFilter(c.index), cut.retime, last+1, strings.Join(times, "+"))
-	shrink := fmt.Sprintf(",format=yuv420p,scale=%[1]d:%[1]d:flags=area:out_range=tv,format=yuv444p", check.ThumbSide)
+	shrink := thumbnailFilter
 	if c.ignoresRange {
 		shrink = ",setparams=range=tv" + shrink
 	}

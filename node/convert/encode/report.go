@@ -27,7 +27,7 @@ type Report struct {
 	SSIM    float64       // of the video; 0: not measured
 	Scoring time.Duration // spent on measuring it; not part of Wall
 
-	keyBytes     int64 // size of the first frame, if the SSIM was measured
+	KeyBytes     int64 // size of the first frame, if the SSIM was measured
 	copiedSounds []int // stream indexes
 }
 
@@ -42,7 +42,7 @@ func (r Report) Measurement(asked spec.Request) plan.Measurement {
 func (r Report) Typical(asked spec.Request) plan.Measurement {
 	const usualKeyInterval = 200 // frames
 	m := r.Measurement(asked)
-	if n, key := float64(m.Frames), float64(r.keyBytes); asked.HasCRF() && n > 1 && n < usualKeyInterval && r.keyBytes < m.Bytes {
+	if n, key := float64(m.Frames), float64(r.KeyBytes); asked.HasCRF() && n > 1 && n < usualKeyInterval && r.KeyBytes < m.Bytes {
 		other := (float64(m.Bytes) - key) / (n - 1)
 		m.Bytes = int64(n * (other + max(0, key-other)/usualKeyInterval))
 	}

@@ -82,6 +82,14 @@ func (e *Encoder) checkSegment(ctx context.Context, a attempt, x media.Index, s 
 	if report.Log != "" && !x.Loose && !a.Findings.LongLeadIn {
 		return film, &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "FFmpeg reported errors in this part of the video.", Log: report.Log}
 	}
+	if err := checkLeadIn(a, x, s); err != nil {
+		return film, err
+	}
+	return e.checkTimes(ctx, a, x, s)
+}
+
+// checkTimes is the part of [Encoder.checkSegment] that needs only the output.
+func (e *Encoder) checkTimes(ctx context.Context, a attempt, x media.Index, s media.Segment) (film ffmpeg.StreamTiming, err error) {
 	part, err := e.runner.ListPackets(ctx, a.Output, partOf(a).container)
 	if err != nil {
 		return film, err

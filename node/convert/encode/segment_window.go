@@ -97,8 +97,8 @@ func leadInArgs(a attempt, x media.Index, s media.Segment) []string {
 // in the middle of a stream.
 var damageLines = regexp.MustCompile(`(?m)^.*(error while decoding MB|damaged|[Ii]nvalid (cbp|mb type)|mismatch|overread|outside the valid range).*$`)
 
-// checkWindow is [Encoder.checkSegment] for a window of time.
-func checkWindow(a attempt, x media.Index, s media.Segment, film ffmpeg.StreamTiming) error {
+// checkLeadIn reads the output of [leadInArgs].
+func checkLeadIn(a attempt, x media.Index, s media.Segment) error {
 	if leadInArgs(a, x, s) != nil {
 		listed, err := os.ReadFile(a.leadInFile())
 		if err != nil {
@@ -108,6 +108,11 @@ func checkWindow(a attempt, x media.Index, s media.Segment, film ffmpeg.StreamTi
 			return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The video cannot be decoded from one of its keyframes."}
 		}
 	}
+	return nil
+}
+
+// checkWindow is [Encoder.checkTimes] for a window of time.
+func checkWindow(a attempt, x media.Index, s media.Segment, film ffmpeg.StreamTiming) error {
 	t := a.plan.Timeline(x)
 	if why := check.WindowFlaw(a.plan, t, s, check.Place(t, s, film)); why != "" {
 		return &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "A segment " + why + "."}

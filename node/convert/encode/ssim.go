@@ -36,7 +36,7 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 		report.SSIM, report.Notes = 0, append(report.Notes, note.SSIMUnknown.With())
 	}
 	if st, err := os.Stat(key); err == nil {
-		report.keyBytes = st.Size()
+		report.KeyBytes = st.Size()
 	}
 }
 

@@ -56,7 +56,7 @@ func TestSSIMOfSegmentsWithDifferentCRFsIsThatOfTheResult(t *testing.T) {
 				t.Errorf("got %+v, want a mean SSIM of %v and a smaller second part", parts, want)
 			}
 			sample := must(New(r).Sample(t.Context(), params("sample", s.AtCRF(18)), plan.Sample{Start: 0.4, Seconds: 0.4}, nil))
-			if sample.Frames != 10 || !mediatest.Near(sample.SSIM, parts[0].SSIM, 0.01) || sample.keyBytes == 0 || sample.keyBytes >= sample.Bytes {
+			if sample.Frames != 10 || !mediatest.Near(sample.SSIM, parts[0].SSIM, 0.01) || sample.KeyBytes == 0 || sample.KeyBytes >= sample.Bytes {
 				t.Errorf("got the sample %+v, want one like %+v", sample, parts[0])
 			}
 		})

@@ -25,8 +25,16 @@ type Kind struct {
 	text string // {name} is an argument, {track} is a [Track], and {count:font} becomes "1 font was" or "2 fonts were"
 }
 
-func loss(code, text string) Kind { return Kind{code, true, text} }
-func fact(code, text string) Kind { return Kind{code, false, text} }
+// kinds has all kinds by their codes.
+var kinds = map[string]Kind{}
+
+func define(k Kind) Kind {
+	kinds[k.code] = k
+	return k
+}
+
+func loss(code, text string) Kind { return define(Kind{code, true, text}) }
+func fact(code, text string) Kind { return define(Kind{code, false, text}) }
 
 var placeholder = regexp.MustCompile(`\{(\w+)(?::([^}]+))?\}`)
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/node/convert/encode"
@@ -36,11 +37,13 @@ type taskRun struct {
 
 	upload *state.Upload // that is still bringing the input; usually nil
 	local  bool          // the input and the outputs are [LocalFiles]
+	lent   bool          // a [Helper] runs the encoder
 
-	linked   *linkedFile // nil unless paths is a link
-	input    *wholeInput // nil until the task needs it
-	paths    []string    // see [Worker.input]
-	burnText []byte      // see [Worker.loadBurnText]
+	linked   *linkedFile  // nil unless paths is a link
+	input    *wholeInput  // nil until the task needs it
+	paths    []string     // see [Worker.input]
+	spans    []media.Span // of the input that the encoder gets; nil: all
+	burnText []byte       // see [Worker.loadBurnText]
 }
 
 // A taskOutput is the output of an attempt.
@@ -124,7 +127,7 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 	if u, arriving := view.UploadOf(&job); arriving {
 		t.upload = &u
 	}
-	t.local = w.cfg.Local != nil
+	t.local, t.lent = w.cfg.Local != nil, w.helper != nil && schedule.MayLend(&job, &task, view)
 	return t, true
 }
 
@@ -216,6 +219,9 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 
 // acquire waits for a slot. Following an upload may take hours, so such tasks have places of their own, and do not wait for one.
 func (w *Worker) acquire(ctx context.Context, t *taskRun) (leave func(), err error) {
+	if w.host != nil && !t.lent {
+		return w.host.acquire(ctx, t)
+	}
 	if t.upload == nil || !t.task.Kind.PreparesAudio() {
 		return w.queues.acquire(ctx, t.task)
 	}

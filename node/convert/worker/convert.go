@@ -43,12 +43,16 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 			written := writeBehind(ctx, p.Output)
 			defer func() { err = cmp.Or(written(), err) }()
 		}
-		return w.cfg.FFmpeg.Convert(inside, p, func(now ffmpeg.Progress) {
+		watch := func(now ffmpeg.Progress) {
 			progress(now)
 			if full := w.cfg.State.View().CheckOutputQuota(t.job.Owner, now.Bytes); full != nil {
 				stop(full) // encoding the rest would be wasted
 			}
-		})
+		}
+		if t.lent {
+			return w.helper.Encoder.Convert(inside, w.loan(t), p, watch)
+		}
+		return w.cfg.FFmpeg.Convert(inside, p, watch)
 	})
 	if err != nil && ctx.Err() == nil && inside.Err() != nil {
 		err = context.Cause(inside)

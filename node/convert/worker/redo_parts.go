@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 )
@@ -40,6 +41,9 @@ func (w *Worker) partsToRedo(t *taskRun, err error) (c state.RedoParts, ok bool)
 			c.Parts, c.Avoid = oddSegments(segments, differ.Headers, available)
 			c.Reason = reasonHeaders
 		}
+	}
+	if len(c.Parts) == 0 && cannotJoin(err) { // a helper is never the reason for converting in one piece
+		c.Parts, c.Reason = w.lentSegments(t), schedule.ReasonNotLent
 	}
 	return c, len(c.Parts) > 0
 }

@@ -28,6 +28,9 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	if t.task.Kind.Completes() {
 		made.report.Notes = append(made.report.Notes, t.asked.TargetNotes(measured)...)
 	}
+	if t.lent { // the mesh learns no costs from what a helper claims
+		made.units = 0
+	}
 	err := w.report(ctx, state.FinishTask{
 		Task:     t.task.ID,
 		Attempt:  t.number,
@@ -118,7 +121,7 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 	var refusal *state.Error
 	err = blobs.DiskError(err)
 	switch {
-	case t.local && (errors.Is(err, blobs.ErrFull) || errors.As(err, &told) && told.Kind == ffmpeg.DiskFull): // there is no other node to try
+	case t.local && (errors.Is(err, blobs.ErrFull) || errors.As(err, &told) && told.Kind == ffmpeg.DiskFull && !t.lent): // there is no other node to try
 		c.Reason, c.Final = "there is no free space left in your cache directory: free some, or set XDG_CACHE_HOME", true
 		if t.outDir != "" {
 			c.Reason = "there is no free space left at the destination: free some"
@@ -129,6 +132,9 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.WrongPictures = told.Kind == ffmpeg.WrongPictures && w.cfg.State.View().Level() >= state.FilmLevel
 		if told.Crash() && !own { // two crashes end the job
 			c.Cause = state.Crashed
+		}
+		if t.lent { // only a member may blame the file
+			c.Cause, c.Final = state.Errored, false
 		}
 		if told.Kind == ffmpeg.Stalled {
 			c.Cause = state.Stalled

@@ -29,9 +29,10 @@ func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 		report, out, err = w.fromPart(ctx, t, index, seg)
 	}
 	// Not every system shows which holes were read.
-	suspectsHole := lacksInput(err) && t.paths == nil && !t.info.Container.IsMPEG() && len(t.task.Failures(t.job.RetriedAt)) > 0
-	if (errors.Is(err, errHole) || suspectsHole) && ctx.Err() == nil {
+	suspectsHole := lacksInput(err) && t.spans != nil && !t.info.Container.IsMPEG() && len(t.task.Failures(t.job.RetriedAt)) > 0
+	if (errors.Is(err, ErrHole) || suspectsHole) && ctx.Err() == nil {
 		log.InfoContext(ctx, "a segment needs more input than expected; reading the whole file", "err", logText(err))
+		t.spans = nil
 		report, out, err = w.fromWhole(ctx, t, index, seg)
 	}
 	if err != nil {
@@ -40,8 +41,8 @@ func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	return w.storePart(ctx, t, out, report, t.plan.Video.SegmentUnits(seg))
 }
 
-// errHole means that FFmpeg has read a part of the sparse input that was not filled.
-var errHole = errors.New("bytes outside the range were read")
+// ErrHole means that FFmpeg has read a part of the sparse input that was not filled.
+var ErrHole = errors.New("bytes outside the range were read")
 
 // lacksInput reports whether a segment may succeed with more of its input.
 func lacksInput(err error) bool {
@@ -59,12 +60,16 @@ func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, s
 }
 
 // fromPart encodes a segment from only the bytes that it should need, unless this node has or
-// needs the whole input anyway. If anything else was read, the error is errHole.
+// needs the whole input anyway. If anything else was read, the error is ErrHole.
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
 	blob := t.job.Input.Content.Blob
 	needs := t.plan.SegmentSpans(index, seg)
 	needsAll := blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size})
-	if needsAll || w.link(t) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
+	hasAll := needsAll || w.link(t) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID)
+	if t.spans = needs; needsAll || hasAll && !t.lent {
+		t.spans = nil
+	}
+	if hasAll {
 		return w.fromWhole(ctx, t, index, seg)
 	}
 	in, err := w.fetchSpans(ctx, t, needs)
@@ -78,7 +83,7 @@ func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, se
 	report, out, err := w.encode(ctx, t, index, seg, in.paths...)
 	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
 	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.sought() || err == nil && index.Loose && report.Log != "") {
-		return report, out, errors.Join(errHole, err)
+		return report, out, errors.Join(ErrHole, err)
 	}
 	return report, out, err
 }
@@ -95,6 +100,9 @@ func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg 
 			return encode.Report{}, err
 		}
 		p.Request, p.Threads = t.plan.Request, w.threads(t)
+		if t.lent {
+			return w.helper.Encoder.Segment(ctx, w.loan(t), p, index, seg, progress)
+		}
 		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
 	})
 	return report, p.Output, err

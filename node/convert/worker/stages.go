@@ -103,7 +103,7 @@ func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
 // encodeSample encodes a sample like a segment, which needs little of the input, or else by its time.
 func (w *Worker) encodeSample(ctx context.Context, t *taskRun) (made taskOutput, err error) {
 	if t.task.To > t.task.From {
-		if made, err = w.segment(ctx, t); !errors.Is(err, ffmpeg.ErrStarved) && !errors.Is(err, ffmpeg.ErrMismatch) {
+		if made, err = w.segment(ctx, t); t.lent || !errors.Is(err, ffmpeg.ErrStarved) && !errors.Is(err, ffmpeg.ErrMismatch) {
 			return made, err
 		}
 	}

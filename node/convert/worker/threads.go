@@ -9,6 +9,9 @@ import (
 // memory is short, the leader assigns fewer segments, and these share the processors.
 func (w *Worker) threads(t *taskRun) int {
 	threads := w.cfg.Threads
+	if t.lent {
+		threads = w.helper.Threads
+	}
 	if encodesPart(&t.task) {
 		threads = w.segmentThreads(t)
 	}

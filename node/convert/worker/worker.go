@@ -149,6 +149,10 @@ type Worker struct {
 
 	inputs wholeInputs
 
+	// These are nil unless the worker runs the tasks of a helper.
+	helper *Helper
+	host   *Worker // of this node's own tasks
+
 	mu      sync.Mutex           // guards the field below
 	running map[attempt]*running // attempts in progress
 	loops   sync.WaitGroup

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"malla/httpapi/api"
+)
+
+// startNode starts the node for a command without a mesh, and says how more machines could help.
+func (c TranscodeCmd) startNode(env *Env) (TempNode, error) {
+	start := env.StartNode
+	if url, runs := nodeNearby(env); runs {
+		fmt.Fprintf(env.Stderr, "A node runs at %[1]s, but you have not logged in, so its mesh does not encode. To use it: malla login --server %[1]s\n", url)
+	} else if !c.Invite {
+		fmt.Fprintln(env.Stderr, "No server is configured, so only this machine encodes. To add other computers, use --invite.")
+	}
+	if c.Invite && !c.DryRun && env.StartInvitingNode != nil {
+		start = env.StartInvitingNode
+	}
+	return start(env.ctx, digestOf(cacheKey(c.Source), cacheKey(c.Destination)))
+}
+
+// nodeNearby returns the URL of the node that malla serve would start here, and whether that runs.
+func nodeNearby(env *Env) (url string, runs bool) {
+	data := cmp.Or(os.Getenv("MALLA_DATA"), "data")
+	if _, err := os.Stat(filepath.Join(data, "node-id")); err != nil || env.LocalURL == nil {
+		return "", false
+	}
+	url, err := env.LocalURL(data)
+	ctx, cancel := context.WithTimeout(env.ctx, time.Second)
+	defer cancel()
+	return url, err == nil && (&api.Client{Base: url, HTTP: env.HTTP}).Health(ctx) == nil
+}
+
+// inviteHelpers prints the command for other computers. code is that of a temporary node, or empty in a mesh. If the mesh
+// gives none, the conversion goes on without.
+func inviteHelpers(env *Env, s *session, code string) {
+	const hours = 24
+	if code == "" {
+		made, err := s.CreateJoinCodeFor(env.ctx, api.JoinCodeRequest{ConvertOnly: true, Hours: hours})
+		if isDenied(err) {
+			fmt.Fprintln(env.Stderr, "--invite: only an administrator who has logged in can add computers: ask for a code from malla nodes invite --convert-only")
+			return
+		}
+		if err != nil {
+			_, why := explain(err)
+			fmt.Fprintln(env.Stderr, "--invite:", sanitize(why))
+			return
+		}
+		code = made.Code
+	}
+	fmt.Fprintf(env.Stderr, "To add a computer, run there: malla serve --join %s\n", sanitize(code))
+}

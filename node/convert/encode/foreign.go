@@ -1,0 +1,168 @@
+package encode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"malla/node/convert/check"
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// These methods check an output that a machine has made which is not trusted. They complete the report with what they
+// find themselves. Like all checks they find faults, but not a forgery that was made to pass them.
+
+// CheckSegment checks the output of [Encoder.Segment]: its codec, its size, every timestamp, and some pictures.
+func (e *Encoder) CheckSegment(ctx context.Context, t Task, x media.Index, s media.Segment, report *Report) error {
+	a, err := e.begin(t)
+	if err != nil {
+		return err
+	}
+	if partOf(a).container == media.MOV {
+		made, err := e.runner.ProbeOutput(ctx, a.Params)
+		if err = cmp.Or(err, check.SegmentStream(a.plan, made)); err != nil {
+			return err
+		}
+	}
+	made, err := e.checkTimes(ctx, a, x, s)
+	if err != nil {
+		return err
+	}
+	report.Frames = int64(len(made.Times))
+	defer os.Remove(a.extractFile())
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return err
+	}
+	dir, err := makeWorkDir(a)
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	return e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, dir, report)
+}
+
+// CheckConverted checks the output of [Encoder.Convert]: its format, its tracks and their times, and some pictures.
+// Unlike Convert it takes no excuse for an output that ends early, because only reading the input could confirm one.
+func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) error {
+	a, err := e.begin(t)
+	if err != nil {
+		return err
+	}
+	if report.Output, err = e.runner.ProbeOutput(ctx, a.Params); err != nil {
+		return err
+	}
+	if a.Info.IsSpliced() { // its times are known only after joining
+		a.Request = a.Request.WithoutCopying()
+		return check.Output(a.planned().plan, report.Output)
+	}
+	c := check.Comparison{}
+	if c.In, err = check.Describe(ctx, e.runner, a.Info, a.Paths()...); err != nil {
+		return err
+	}
+	if c.Out, err = check.Describe(ctx, e.runner, report.Output, a.Output); err != nil {
+		return err
+	}
+	a.Info, _ = withAudioTimes(a.plan, c.In)
+	a, c.In.Info, c.Run.Frames = a.planned(), a.Info, report.Frames
+	notes, err := a.judgeForeign(c)
+	if err != nil { // it may have fallen back to encoding
+		a.Request = a.Request.WithoutCopying()
+		a = a.planned()
+		if notes, err = a.judgeForeign(c); err != nil {
+			return err
+		}
+	}
+	report.Notes = note.Add(report.Notes, append(notes, a.plan.Notes()...)...)
+	return e.checkSpots(ctx, a)
+}
+
+func (a attempt) judgeForeign(c check.Comparison) ([]note.Note, error) {
+	c.Plan, c.Kept = a.plan, a.tracks.AsEncoded("audio") // any track may have been mended
+	notes, err := c.Judge()
+	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Code == note.EndsEarly.With().Code }); i >= 0 {
+		return nil, &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: notes[i].Text}
+	}
+	return notes, err
+}
+
+// checkSpots compares a few frames of a whole output with the frames of the input around their times. One of three may
+// differ, because seeking is not exact in every file.
+func (e *Encoder) checkSpots(ctx context.Context, a attempt) error {
+	if a.tracks.Film() == nil {
+		return nil
+	}
+	burns := a.plan.Video.Burned.Codec != ""
+	a.Request.BurnSubtitles = ""
+	a = a.planned()
+	dir, err := makeWorkDir(a)
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	source, result := a.Output+".source", a.Output+".result"
+	defer os.Remove(source)
+	defer os.Remove(result)
+	votes := 0
+	for _, at := range a.spots() {
+		m := e.invocation(a, a.spotArgs(at, source, result))
+		m.Dir = dir
+		if _, _, err := e.runner.Run(ctx, m, nil); err != nil {
+			return err
+		}
+		want, errSource := os.ReadFile(source)
+		got, errResult := os.ReadFile(result)
+		switch err := errors.Join(errSource, errResult); {
+		case err != nil:
+			return fmt.Errorf("check the pictures: %w", err)
+		case len(want) == 0: // the video pauses there
+		case check.ShowsOneOf(a.plan, got, want, burns):
+			votes++
+		default:
+			votes--
+		}
+	}
+	if votes < 0 {
+		return check.WrongPictures("the frames that were compared are not in the input")
+	}
+	return nil
+}
+
+// spots returns the seconds of the output at which pictures are compared.
+func (a attempt) spots() []float64 {
+	film := a.tracks.Film()
+	seconds := min(a.plan.Duration(), a.plan.Trimmed(cmp.Or(film.Duration, a.Info.Duration)))
+	switch {
+	case a.Info.Container.Uncuttable() == "":
+	case a.plan.From != 0:
+		return nil
+	default: // it is decoded from its start
+		seconds = min(seconds, 5)
+	}
+	return []float64{0.15 * seconds, 0.5 * seconds, 0.8 * seconds}
+}
+
+// spotArgs returns the arguments that write a thumbnail of the output at a second to result, and those of the input around it to source.
+func (a attempt) spotArgs(at float64, source, result string) []string {
+	margin := 0.3 + 1/cmp.Or(a.plan.Video.Out.FPS, media.DefaultFPS)
+	from, seek := max(0, a.plan.From+at-margin), 0.0
+	if a.Info.Container.Uncuttable() == "" {
+		from, seek = 0, from
+	} else {
+		margin += 2 // its first frames may be missing
+		from = max(0, at-margin)
+	}
+	part := plan.Part{Cut: fmt.Sprintf("trim=start=%s:end=%s,", ffmpeg.Number(from), ffmpeg.Number(from+2*margin))}
+	raw := []string{ffmpeg.FPSModeFlag, "passthrough", "-threads", "1", "-f", "rawvideo"}
+	return slices.Concat(ffmpeg.GlobalArgs(1),
+		[]string{"-threads", "1", "-ss", ffmpeg.Number(seek), "-t", ffmpeg.Number(from + 2*margin)}, a.GuardArgs(), []string{"-i", a.Source()},
+		[]string{"-threads", "1", "-ss", ffmpeg.Number(at)}, ffmpeg.OwnGuardArgs(a.plan.Format.Container, ffmpeg.DemuxerList),
+		[]string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output},
+		[]string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-filter:v:0", a.plan.Video.Chain(part) + thumbnailFilter}, raw, []string{"file:" + source},
+		[]string{"-map", "1:V:0", "-vf", "null" + thumbnailFilter, "-frames:v", "1"}, raw, []string{"file:" + result})
+}
