@@ -200,6 +200,7 @@ func show(book *ledger, rows [][]string) {
 	if book.changed > 0 {
 		fmt.Fprintf(w, "clips of films\t%d\t%d\n", book.clips.Load(), book.refusals("clip"))
 		fmt.Fprintf(w, "runs of malla transcode\t%d\t%d\n", book.transcodes.Load(), book.refusals("transcode"))
+		fmt.Fprintf(w, "hosts of a convert-only node struck\t%d\t\n", book.hostsStruck.Load())
 		fmt.Fprintf(w, "links\t%d\t%d\n", len(book.links), book.refusals("link"))
 		fmt.Fprintf(w, "deleted, and perhaps restored\t%d\t\n", len(book.tidied))
 		fmt.Fprintf(w, "versions of files that may be replaced\t%d\t%d\n", len(book.versions),

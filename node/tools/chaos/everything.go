@@ -86,7 +86,7 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	defer cancel()
 	m, err := mesh.Start(starting, mesh.Config{
 		Program: cmp.Or(o.before, o.program), Nodes: o.nodes, Zones: homes, Dir: filepath.Join(dir, "mesh"), Wired: o.has&wires != 0, Ailing: o.has&ails != 0,
-		Flags: []string{"--slots", "1", "--reserve", "64MB"}, ConvertOnly: true,
+		Flags: []string{"--slots", "1", "--reserve", "64MB"}, ConvertOnly: laptops,
 	})
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 				return err
 			}
 		}
-		if err := l.setOfflineMode(ctx); err != nil {
+		if err := errors.Join(l.setOfflineMode(ctx), l.inviteLaptops(ctx)); err != nil {
 			return err
 		}
 		l.upgraded.Store(true)
@@ -139,6 +139,9 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if err := transcoding.finish(ctx); err != nil {
+		return err
+	}
+	if err := transcoding.killHost(ctx); err != nil {
 		return err
 	}
 	if err := checkCopies(ctx, m, l.ledger); err != nil {

@@ -32,7 +32,7 @@ type ledger struct {
 
 	reads, clips, struck, left atomic.Int64
 	sessions, offlineSessions  atomic.Int64 // of residents, without an error
-	transcodes                 atomic.Int64
+	transcodes, hostsStruck    atomic.Int64
 	lossChecks                 atomic.Int64 // disks that were destroyed right after a plain success
 }
 

@@ -51,7 +51,7 @@ func (s *storm) run(playing, ctx context.Context) error {
 				next = next.aimed(leader)
 			}
 		}
-		if err := errors.Join(s.supervise(), s.pass(playing, ctx, next)); err != nil {
+		if err := errors.Join(s.supervise(), s.pass(playing, ctx, s.aimAtHost(next))); err != nil {
 			return err
 		}
 	}

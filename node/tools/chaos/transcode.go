@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"malla/blobs/retry"
-	"malla/httpapi"
-	"malla/httpapi/api"
 	"malla/node/tools/testmedia"
 )
 
@@ -87,9 +85,8 @@ func (t *transcoder) checkResult(ctx context.Context) error {
 	return facts.Check("mp4", transcodedSeconds)
 }
 
-// finish runs a last command on the healthy mesh. All other nodes are paused, so the convert-only node must
-// do the work.
-func (t *transcoder) finish(ctx context.Context) (err error) {
+// finish completes the unfinished command, on the healthy mesh.
+func (t *transcoder) finish(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	if t.film != "" {
@@ -97,37 +94,5 @@ func (t *transcoder) finish(ctx context.Context) (err error) {
 			return fmt.Errorf("resume malla transcode: %w", err)
 		}
 	}
-	if err := errors.Join(t.mesh.Replace(t.mesh.ConvertOnly(), t.program), t.prepare(ctx, 0), t.pauseMembers(ctx, true)); err != nil {
-		return err
-	}
-	if err := t.transcode(ctx, 0); err != nil {
-		return fmt.Errorf("malla transcode on the convert-only node: %w", err)
-	}
-	return errors.Join(t.pauseMembers(ctx, false), t.mesh.Kill(t.mesh.ConvertOnly()))
-}
-
-func (l *load) pauseMembers(ctx context.Context, paused bool) error {
-	admin := &httpapi.Client{Base: l.mesh.URL(0), Token: l.admin}
-	for i := range l.mesh.Len() {
-		if _, err := admin.ChangeNode(ctx, l.mesh.Name(i), api.NodeChange{Paused: &paused}); err != nil {
-			return fmt.Errorf("pause or resume %s: %w", l.mesh.Name(i), err)
-		}
-	}
 	return nil
-}
-
-// lend runs the convert-only node for a while. Then it is stopped or killed, whatever other faults the
-// mesh has.
-func (l *load) lend(ctx context.Context, r *rand.Rand, _ int) {
-	if !l.upgraded.Load() {
-		return
-	}
-	i := l.mesh.ConvertOnly()
-	err := l.mesh.Replace(i, l.program)
-	retry.Sleep(ctx, time.Duration(5+r.IntN(25))*time.Second)
-	stop := []func(int) error{l.mesh.End, l.mesh.Kill}[r.IntN(2)]
-	if err = errors.Join(err, stop(i)); err != nil {
-		l.ledger.lie("the convert-only node: " + err.Error())
-	}
-	retry.Sleep(ctx, time.Duration(r.IntN(15))*time.Second)
 }

@@ -1,14 +1,33 @@
 package mesh
 
-import "slices"
+import (
+	"os"
+	"regexp"
+	"slices"
+)
 
-// ConvertOnly returns the index of the node of [Config.ConvertOnly]. It runs once Replace starts it.
-func (m *Mesh) ConvertOnly() int { return m.cfg.Nodes }
+// ConvertOnly returns the index of one of the nodes of [Config.ConvertOnly], from 0. It runs once Restart or Replace starts it.
+func (m *Mesh) ConvertOnly(number int) int { return m.cfg.Nodes + number }
 
-// withConvertOnly adds the convert-only node to a group that has the first node, whose network it shares.
-func (m *Mesh) withConvertOnly(group []int) []int {
-	if m.cfg.ConvertOnly && slices.Contains(group, 0) {
-		return append(slices.Clone(group), m.ConvertOnly())
+// Invite sets the code with which the convert-only nodes join. They do not get the secret.
+func (m *Mesh) Invite(code string) {
+	m.seeds.Lock()
+	defer m.seeds.Unlock()
+	m.code = code
+}
+
+var hostLine = regexp.MustCompile(`converting for a mesh.* host=(\w+)`)
+
+// Host returns the node that a running convert-only node has last connected to.
+func (m *Mesh) Host(i int) (host int, found bool) {
+	if i >= len(m.nodes) {
+		return 0, false
 	}
-	return group
+	log, _ := os.ReadFile(m.LogFile(i)) // it may never have run
+	all := hostLine.FindAllSubmatch(log, -1)
+	if len(all) == 0 || !m.Running(i) {
+		return 0, false
+	}
+	host = slices.IndexFunc(m.nodes, func(n *node) bool { return n.name == string(all[len(all)-1][1]) })
+	return host, host >= 0
 }

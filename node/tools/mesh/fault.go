@@ -100,8 +100,8 @@ func (m *Mesh) Cut(from, to []int) error {
 	if err != nil {
 		return fmt.Errorf("cut nodes apart: %w", err)
 	}
-	for _, a := range m.withConvertOnly(from) {
-		for _, b := range m.withConvertOnly(to) {
+	for _, a := range from {
+		for _, b := range to {
 			if err := c.lose(a, b); err != nil {
 				return err
 			}
@@ -116,7 +116,7 @@ func (m *Mesh) Worsen(from, to []int, l Line) error {
 	if m.wires == nil {
 		return fmt.Errorf("worsen the network: %w", ErrTogether)
 	}
-	m.wires.set(m.withConvertOnly(from), m.withConvertOnly(to), l)
+	m.wires.set(from, to, l)
 	return nil
 }
 

@@ -47,7 +47,7 @@ type Config struct {
 	Path    string                  // folder in which the nodes look for programs first; empty: none
 	Wired   bool                    // proxy the traffic between nodes, to cut, delay or drop it; needs Linux and root
 
-	ConvertOnly bool // reserve a place for one more node, which only converts and which Len does not count
+	ConvertOnly int // places for more nodes, which only convert and which Len does not count; see [Mesh.Invite]
 }
 
 // A Mesh is a group of running nodes, indexed from zero. Its methods may be called concurrently,
@@ -60,7 +60,8 @@ type Mesh struct {
 	wires    *wires   // nil unless their traffic is proxied
 	callers  callers
 	reserved ports.Set
-	seeds    sync.Mutex // guards the seed of every node
+	seeds    sync.Mutex // guards the seed of every node, and the field below
+	code     string     // for convert-only nodes
 }
 
 // node is one process, or the place of one that was killed.
@@ -152,8 +153,11 @@ func (m *Mesh) Voters(ctx context.Context, i int) (int, error) {
 
 // place gives every node its addresses and its share.
 func (m *Mesh) place() error {
-	for i := range m.cfg.Nodes {
+	for i := range m.cfg.Nodes + m.cfg.ConvertOnly {
 		n := &node{name: fmt.Sprintf("node%d", i+1), host: "127.0.0.1", program: m.cfg.Program}
+		if i >= m.Len() {
+			n.name = fmt.Sprint("laptop", i-m.Len()+1)
+		}
 		m.nodes = append(m.nodes, n)
 		group := "malla-" + m.secret[:8] + "-" + n.name
 		if m.cfg.Memory > 0 {
@@ -171,9 +175,6 @@ func (m *Mesh) place() error {
 			}
 			n.throttle = newThrottle(group, cores)
 		}
-	}
-	if m.cfg.ConvertOnly {
-		m.nodes = append(m.nodes, &node{name: "laptop", host: "127.0.0.1", program: m.cfg.Program})
 	}
 	if m.cfg.Apart {
 		var err error
@@ -319,17 +320,17 @@ func (m *Mesh) Restart(i int) error {
 // joining are the flags by which the nodes find each other. One alone makes a
 // mesh of its own only if it is told of no others.
 func (m *Mesh) joining(i int) []string {
-	if len(m.nodes) == 1 {
-		return nil
-	}
 	m.seeds.Lock()
 	defer m.seeds.Unlock()
+	if i >= m.Len() {
+		return []string{"--join", m.code}
+	}
+	if m.Len() == 1 {
+		return nil
+	}
 	var all []string
 	for _, n := range m.nodes[:m.Len()] {
 		all = append(all, n.seed)
-	}
-	if i == m.ConvertOnly() {
-		return []string{"--convert-only", "--join", strings.Join(all, ",")}
 	}
 	return []string{"--bootstrap-expect", fmt.Sprint(m.first()), "--join", strings.Join(all, ",")}
 }
@@ -348,8 +349,11 @@ func (m *Mesh) environment(i int) []string {
 	if m.cfg.Ailing {
 		env = append(env, faultinject.Variable+"="+m.ailment(i))
 	}
+	if i >= m.Len() {
+		return env
+	}
 	if m.cfg.Zones > 0 {
-		env = append(env, fmt.Sprint("MALLA_ZONE=home", 1+i%m.Len()%m.cfg.Zones))
+		env = append(env, fmt.Sprint("MALLA_ZONE=home", 1+i%m.cfg.Zones))
 	}
 	return append(env, "MALLA_SECRET="+m.secret)
 }
