@@ -27,7 +27,7 @@ func TestTranscodeWithoutAServer(t *testing.T) {
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "transcode", filepath.Join(home, "a.wav"), filepath.Join(home, "b.flac"))
 	cmd.Env = []string{"MALLA_TEST_MAIN=1", "HOME=" + home, "XDG_CACHE_HOME=" + filepath.Join(home, "Library/Caches"), "PATH=" + os.Getenv("PATH")}
-	if said, err := cmd.CombinedOutput(); err != nil || !bytes.Contains(said, []byte("To add machines")) {
+	if said, err := cmd.CombinedOutput(); err != nil || !bytes.Contains(said, []byte("use --invite")) {
 		t.Fatalf("%v: %s", err, said)
 	}
 	if made, err := os.ReadFile(filepath.Join(home, "b.flac")); !bytes.HasPrefix(made, []byte("fLaC")) {

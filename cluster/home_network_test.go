@@ -179,9 +179,7 @@ func TestHomeNetworkIsNotSlowedByADistantNonvoter(t *testing.T) {
 	inHome(t, func(t *testing.T, h *home) {
 		s := newStormyHome(h, nil, 3)
 		voters := slices.Clone(s.nodes)
-		far := h.machine("far", lan(99))
-		configure := far.change
-		far.change = func(c *Config) { configure(c); c.ConvertOnly = true }
+		far := h.machine("far", lan(99)) // a fourth node does not vote
 		h.start(far)
 		h.awaitWhole()
 		for _, n := range voters {

@@ -17,8 +17,11 @@ import (
 
 const helpersPath = "/helpers"
 
+// trustListFor is the age at which a list is fetched again, because the number that tells of news may repeat.
+const trustListFor = 30 * time.Second
+
 // A helperDirectory knows which helper is connected to which node. Gossip carries only a number for each host, and its list
-// is fetched when that changes. So idle helpers cause no traffic between nodes.
+// is fetched when that changes. So idle helpers cause almost no traffic between nodes.
 type helperDirectory struct {
 	peers *peers
 	host  *host.Host // of this node
@@ -30,6 +33,7 @@ type helperDirectory struct {
 // A helperList is what a host has said about its helpers.
 type helperList struct {
 	news      uint64
+	at        time.Time
 	presences []host.Presence
 }
 
@@ -70,7 +74,7 @@ func (d *helperDirectory) update(ctx context.Context) {
 		if m.ID == d.peers.self || m.Load.HelperNews == 0 || m.State != cluster.Alive && m.State != cluster.Suspect {
 			continue
 		}
-		if lists[m.ID] = old[m.ID]; old[m.ID].news != m.Load.HelperNews {
+		if lists[m.ID] = old[m.ID]; old[m.ID].news != m.Load.HelperNews || len(old[m.ID].presences) > 0 && time.Since(old[m.ID].at) > trustListFor {
 			outdated = append(outdated, m)
 		}
 	}
@@ -81,7 +85,7 @@ func (d *helperDirectory) update(ctx context.Context) {
 			if presences, err := d.fetch(ctx, m.ID); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
-				lists[m.ID] = helperList{m.Load.HelperNews, presences}
+				lists[m.ID] = helperList{m.Load.HelperNews, time.Now(), presences}
 			}
 		})
 	}
@@ -117,7 +121,8 @@ func (d *helperDirectory) all() map[state.NodeID]hostedHelper {
 	add := func(at state.NodeID, presences []host.Presence) {
 		for _, p := range presences {
 			old, known := all[p.ID]
-			if connected, was := p.State == host.Connected, old.State == host.Connected; !known || connected && !was || connected == was && p.Since.After(old.Since) {
+			connected, was := p.State == host.Connected, old.State == host.Connected
+			if !known || connected && !was || connected == was && p.Since.After(old.Since) {
 				all[p.ID] = hostedHelper{p, at}
 			}
 		}
@@ -152,6 +157,9 @@ func (p *peers) helperInfos() (all []nodeInfo) {
 	all = make([]nodeInfo, 0, view.CountHelpers())
 	for record := range view.Helpers() {
 		at, found := hosted[record.ID]
+		if !found {
+			at.Since = record.AwaySince
+		}
 		all = append(all, nodeInfo{record: *record, member: helperMember(at.Presence, found, tasks[record.ID], now), helper: true, line: at.Load.Line})
 	}
 	return all

@@ -35,7 +35,8 @@ func (n *Node) openHosting(api http.Handler) error {
 	cfg := host.Config{
 		Name: n.name, State: n.state, Propose: n.cluster.Propose, CatchUp: n.catchUp, Ready: n.Ready, Secrets: n.secrets, Audited: n.writeback.Log,
 		Now: n.cluster.Now, Worker: n.worker, Reserve: n.replica.Reserve, Builds: n.builds.Load, Processors: cmp.Or(n.cfg.Processors, cgroup.Processors()),
-		Scratch: filepath.Join(n.cfg.Data, "scratch", "helpers"), Addresses: n.hostURLs, LocalNetwork: n.cfg.localNetwork(), Proxies: proxies, API: api, Logger: n.log,
+		Scratch: filepath.Join(n.cfg.Data, "scratch", "helpers"), Addresses: n.hostURLs, LocalNetwork: n.cfg.localNetwork(),
+		Proxies: proxies, API: api, Logger: n.log,
 	}
 	if n.ffmpeg != nil {
 		cfg.Encoder = encode.New(n.ffmpeg)
@@ -199,8 +200,9 @@ func (n *Node) plannedSlots() []int {
 // helperMember returns what gossip would say about a helper. found is false if no host knows of it.
 func helperMember(p host.Presence, found bool, tasks int, now time.Time) cluster.Member {
 	const almostFull = 64 << 20
-	m := cluster.Member{State: cluster.Dead, Since: p.Since, Builds: p.Load.Builds}
-	m.Load = cluster.Load{CPU: p.Load.CPU, MemoryUsed: p.Load.MemoryUsed, MemoryTotal: p.Load.MemoryTotal, DiskFree: p.Load.DiskFree, DiskTotal: p.Load.DiskTotal}
+	m := cluster.Member{State: cluster.Dead, Since: p.Since, LoadAt: p.Since, Builds: p.Load.Builds}
+	m.Load = cluster.Load{CPU: p.Load.CPU, MemoryUsed: p.Load.MemoryUsed, MemoryTotal: p.Load.MemoryTotal}
+	m.Load.DiskFree, m.Load.DiskTotal = p.Load.DiskFree, p.Load.DiskTotal
 	m.Load.Work = cluster.Work{Slots: p.Slots, Encoders: p.Load.Encoders, NoFFmpeg: p.Load.NoFFmpeg, Full: p.Load.DiskTotal > 0 && p.Load.DiskFree < almostFull}
 	if p.Load.Unjailed {
 		m.Load.Unjailed = 1

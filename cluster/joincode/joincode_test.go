@@ -50,9 +50,10 @@ func TestCodeIsNotConfusedWithAddresses(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(sample.Text())
 	f.Add(Code{}.Text())
+	f.Add(lending.Text())
 	f.Add(prefix + strings.Repeat("7", 200))
 	f.Fuzz(func(t *testing.T, text string) {
-		if c, err := Parse(text); err == nil && (c.Text() != clean(text) || len(c.Addresses) == 0 || !Resembles(text)) {
+		if c, err := Parse(text); err == nil && (c.Text() != clean(text) || len(c.Addresses)+len(c.URLs) == 0 || !Resembles(text)) {
 			t.Errorf("%q gives %+v", text, c)
 		}
 	})

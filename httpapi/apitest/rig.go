@@ -111,6 +111,9 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 		NewJoinCode: func() joincode.Code {
 			return joincode.Code{Token: joincode.Token{1}, Addresses: []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7947")}}
 		},
+		NewHelperCode: func(context.Context, ...string) (joincode.Code, error) {
+			return joincode.Code{Token: joincode.Token{2}, ConvertOnly: true, URLs: []string{"http://192.0.2.1:8000"}}, nil
+		},
 		Shrink:    func(context.Context, bool, state.AuditEntry) (string, error) { return "worker_b", nil },
 		TokenKeys: func() [][]byte { return [][]byte{bytes.Repeat([]byte("k"), 32)} }, MeshID: "00ff00ff00ff00ff",
 		SetupToken: func() string { return SetupToken }, SignupOpen: true, TrashKeep: TrashKeep, Version: "test",

@@ -20,7 +20,7 @@ type NodesCmd struct {
 	Hours  HoursCmd       `cmd:"" help:"Let a node convert only at certain hours."`
 	Drain  DrainCmd       `cmd:"" help:"Move all files off a node, so that you can remove it."`
 	Leave  LeaveCmd       `cmd:"" help:"Drain a running node, then permanently remove it from the mesh."`
-	Forget ForgetCmd      `cmd:"" help:"Remove a dead node from the mesh permanently."`
+	Forget ForgetCmd      `cmd:"" help:"Remove a dead node permanently, or revoke a convert-only node."`
 	Shrink ShrinkCmd      `cmd:"" help:"Continue a mesh of two nodes without the one that is down."`
 }
 

@@ -99,16 +99,24 @@ func pauseText(a api.Availability) string {
 
 // availabilityRows returns the rows of malla status for nodes that only convert or have limits.
 func availabilityRows(workers []api.Worker) (rows [][]string) {
+	const mostNamed = 3
+	var off []string
 	for _, w := range workers {
 		limits := pauseText(w.Availability)
 		switch {
 		case w.ConvertOnly && w.Status == api.Offline:
-			rows = append(rows, []string{"Convert-only", w.ID + ": off"})
+			off = append(off, w.ID)
 		case w.ConvertOnly:
 			rows = append(rows, []string{"Convert-only", w.ID + ": " + cmp.Or(limits, w.Status)})
 		case limits != "":
 			rows = append(rows, []string{"Note", w.ID + ": " + limits})
 		}
+	}
+	if len(off) > mostNamed {
+		return append(rows, []string{"Convert-only", fmt.Sprint(len(off), " nodes are off")})
+	}
+	for _, name := range off {
+		rows = append(rows, []string{"Convert-only", name + ": off"})
 	}
 	return rows
 }

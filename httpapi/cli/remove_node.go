@@ -142,6 +142,8 @@ nodes begin to copy its files; until they have them all, the mesh refuses to rem
 A removed node cannot rejoin with its old data: start it with an empty data
 directory. For administrators.
 
+A convert-only node may be running: it loses its access at once.
+
 After malla recover or malla restore, it also stops the wait for an old node that has not
 returned. The mesh reports files as damaged only when no old node can still supply them.
 

@@ -30,7 +30,8 @@ func (c call) createJoinCode() error {
 		return err
 	}
 	id, now := state.TicketID(code.Token.ID()), c.Env.Now().UTC()
-	if _, err := c.Propose(state.AddJoinCode{ID: id, By: c.UserID(), At: now, ConvertOnly: ask.ConvertOnly, For: time.Duration(ask.Hours) * time.Hour}); err != nil {
+	add := state.AddJoinCode{ID: id, By: c.UserID(), At: now, ConvertOnly: ask.ConvertOnly, For: time.Duration(ask.Hours) * time.Hour}
+	if _, err := c.Propose(add); err != nil {
 		return err
 	}
 	x, valid := c.View().JoinCode(id, now)

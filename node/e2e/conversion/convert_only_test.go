@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -107,6 +109,8 @@ func TestConvertOnlyNodeMayBeSwitchedOff(t *testing.T) {
 		if _, err := admin.WaitRotated(t.Context(), func(api.SecretStatus) {}); err != nil {
 			t.Fatal(err)
 		}
+		laptop.MayExit()
+		laptop.Restart() // with the old secret
 		if err := admin.ForgetNode(t.Context(), "node2", api.Safely); err != nil {
 			t.Error(err)
 		}
@@ -127,8 +131,23 @@ func TestConvertOnlyNodeHandsOverItsFilesAndVote(t *testing.T) {
 		}
 		laptop.Stop()
 		laptop.Change(func(cfg *node.Config) { cfg.ConvertOnly = true })
+		laptop.MayExit()
 		laptop.Restart()
-		waitStatus(t, server, laptop, "it only converts", func(s httpapi.NodeStatus) bool { return s.ConvertOnly && s.Role == "nonvoter" && s.Draining == "" })
+		nodetest.Eventually(t, "it asks for a restart without the log", func() error {
+			_, err := os.Stat(filepath.Join(laptop.Data(), "convert-only.json"))
+			return err
+		})
+		id := e2e.StatusOf(server, laptop).ID
+		laptop.Stop()
+		laptop.Restart()
+		waitStatus(t, server, laptop, "it only converts", func(s httpapi.NodeStatus) bool {
+			return s.ID == id && s.ConvertOnly && s.Role == "nonvoter" && s.Draining == "" && s.Slots > 0 && s.URL == ""
+		})
+		for _, name := range []string{"raft", "blobs", "cache"} {
+			if _, err := os.Stat(filepath.Join(laptop.Data(), name)); err == nil {
+				t.Errorf("it has kept its folder %s", name)
+			}
+		}
 		laptop.Kill()
 		server.WaitReady()
 		admin = server.Admin()
@@ -140,6 +159,9 @@ func TestConvertOnlyNodeHandsOverItsFilesAndVote(t *testing.T) {
 		laptop.Change(func(cfg *node.Config) { cfg.ConvertOnly, cfg.Given = false, []string{"convert-only"} })
 		laptop.Restart()
 		waitStatus(t, server, laptop, "it stores and votes again", func(s httpapi.NodeStatus) bool { return !s.ConvertOnly && s.Role == "voter" })
+		if nodes := server.Nodes(); len(nodes) != 2 {
+			t.Errorf("got the nodes %+v, want each once", nodes)
+		}
 	})
 }
 
@@ -150,20 +172,18 @@ func TestConvertOnlyNodeDoesNotPreventShrinking(t *testing.T) {
 		m := nodetest.New(t, 2)
 		server, admin := m.Node(0), m.Node(0).Admin()
 		laptop := m.Add(convertOnly)
-		laptop.MayExit()
 		server.MayExit()
 		m.Node(1).Kill()
 		e2e.WaitDead(t, server, "node2")
 		if _, err := admin.Shrink(t.Context(), api.Safely); err != nil {
 			t.Fatal(err)
 		}
+		address := strings.TrimPrefix(server.URL(), "http://")
 		server.Stop()
+		server.Change(func(cfg *node.Config) { cfg.HTTP = address })
 		server.Restart()
 		e2e.Upload(t, server.Admin(), "a.mp3", e2e.Generated(t, "song.mp3"))
-		laptop.Stop()
-		laptop.Change(func(cfg *node.Config) { cfg.Rejoin, cfg.Join = true, []string{server.GossipAddr()} })
-		laptop.Restart()
-		waitStatus(t, server, laptop, "it only converts", func(s httpapi.NodeStatus) bool { return s.ConvertOnly && s.Role == "nonvoter" })
+		waitStatus(t, server, laptop, "it is back by itself", func(s httpapi.NodeStatus) bool { return s.ConvertOnly && s.State == "alive" })
 	})
 }
 

@@ -101,8 +101,12 @@ func (m *machine) connectVPN() *machine {
 }
 
 func (m *machine) serve(flags ...string) *machine {
-	args := append([]string{"netns", "exec", m.space, m.program, "serve", "--name", m.name, "--data", filepath.Join(m.dir, "data"),
-		"--dlna", "none", "--reserve", "10MB", "--slots", "0"}, flags...)
+	return m.start(append([]string{"serve", "--name", m.name, "--data", filepath.Join(m.dir, "data"),
+		"--dlna", "none", "--reserve", "10MB", "--slots", "0"}, flags...)...)
+}
+
+func (m *machine) start(args ...string) *machine {
+	args = append([]string{"netns", "exec", m.space, m.program}, args...)
 	var err error
 	m.proc, err = process.Start("ip", args, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + m.dir}, filepath.Join(m.dir, "log"))
 	m.check(err)

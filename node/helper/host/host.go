@@ -66,8 +66,9 @@ type Host struct {
 	sessions map[state.NodeID]*session
 	gone     map[state.NodeID]Presence // of helpers that were here a moment ago
 	news     uint64                    // see [Host.News]
-	loadNews time.Time                 // when a change of load last counted as news
-	loaded   bool                      // there has been another since
+	newsAt   time.Time                 // when that last changed
+	urgent   bool                      // since then, a helper has come or gone
+	loaded   bool                      // since then, the load of one has changed
 }
 
 // New returns a Host that admits nobody until Run is called.
@@ -211,20 +212,22 @@ func (h *Host) keep(s *session) {
 
 // announce notes that the other nodes should ask for [Host.Presences]. h.mu must be held.
 func (h *Host) announce() {
-	h.news = cmp.Or(h.news, uint64(rand.Uint32())) + 1 // so that a restart is news too
+	h.urgent = true
 	select {
 	case h.wake <- struct{}{}:
 	default:
 	}
 }
 
-// News returns a number that changes when the presences do. It is 0 until a helper has connected.
+// News returns a number that changes when the presences do. It is 0 until a helper has connected, and takes one
+// byte of a gossip message. Call it about once a second.
 func (h *Host) News() uint64 {
-	const loadEvery = 5 * time.Second
+	const loadEvery, values = 5 * time.Second, 127
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.loaded && time.Since(h.loadNews) >= loadEvery {
-		h.news, h.loaded, h.loadNews = h.news+1, false, time.Now()
+	if h.urgent || h.loaded && time.Since(h.newsAt) >= loadEvery {
+		h.news = cmp.Or(h.news, rand.Uint64())%values + 1 // at random at first, so that a restart is news too
+		h.urgent, h.loaded, h.newsAt = false, false, time.Now()
 	}
 	return h.news
 }

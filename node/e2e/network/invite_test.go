@@ -1,0 +1,69 @@
+package network_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/node/nodetest"
+	"malla/node/nodetest/netns"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/suite"
+	"malla/node/process"
+	"malla/node/tools/testmedia"
+)
+
+// hide lets the machine dial only these ports, and answer nobody, as behind NAT.
+func (m *machine) hide(ports string) *machine {
+	m.run("-n %s route add blackhole default table 7", m.space)
+	m.run("-n %s rule add priority 20 ipproto tcp lookup 7", m.space)
+	m.run("-n %s rule add priority 10 ipproto tcp dport %s lookup main", m.space, ports)
+	return m
+}
+
+// holdEncoders stops the machine's encoders of segments, so that it cannot finish a film alone.
+func (m *machine) holdEncoders() {
+	process.PauseAll(slices.DeleteFunc(process.Family(m.proc.PID()), func(p process.Member) bool {
+		args, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.PID()))
+		return !bytes.Contains(args, []byte("libx264"))
+	}))
+}
+
+func TestNetworkLendsALaptopWithTwoCommands(t *testing.T) {
+	suite.Slow(t)
+	if err := netns.Home(); err != nil {
+		t.Skip(err)
+	}
+	h := newHouse(t, nodetest.Program(t), 80)
+	desktop, laptop := h.machine("desktop"), h.machine("laptop").hide("7948")
+	film := filepath.Join(desktop.dir, "film.mkv")
+	h.check(testmedia.Numbered(t.Context(), film, 32, "-g", "24", "-preset", "ultrafast"))
+	want, err := testmedia.Numbers(t.Context(), film)
+	h.check(err)
+
+	transcode := func(name string, join func(code string)) {
+		result, before := filepath.Join(desktop.dir, name), strings.Count(laptop.log(), "task finished")
+		os.Remove(filepath.Join(desktop.dir, "log"))
+		code := desktop.start("transcode", film, result, "--preset", "veryslow", "--copy", "never", "--invite").says(`malla serve --join (\w+)\n`)[1]
+		join(code)
+		poll.UntilTrue(t, "the laptop finishes a segment", func() bool {
+			desktop.holdEncoders()
+			return strings.Count(laptop.log(), "task finished") > before
+		})
+		process.Resume(desktop.proc.PID())
+		poll.UntilTrue(t, "the command ends", desktop.proc.Exited)
+		got, err := testmedia.Numbers(t.Context(), result)
+		if err != nil || !slices.Equal(got, want) {
+			t.Fatalf("%s: got %d of %d frames, %v", name, len(got), len(want), err)
+		}
+	}
+	transcode("first.mkv", func(code string) {
+		laptop.start("serve", "--join", code, "--data", filepath.Join(laptop.dir, "data"), "--reserve", "10MB")
+	})
+	desktop.lease(60) // the laptop must look for it
+	transcode("second.mkv", func(string) {})
+}
