@@ -31,6 +31,13 @@ func TestAutomationInABrowser(t *testing.T) {
 	mentions(t, page, "#rules", "1 version")
 	do(t, page, "pause it", click(`#rules [data-action="pause"]`), visible(`#rules [data-status="paused"]`))
 
+	const allow = "#sheet-allow_convert_only"
+	do(t, page, "begin a rule that replaces", click("#rule-add"), visible("#sheet-replace"), absent(allow), click("#sheet-replace"), click(allow))
+	enter("preset", "save-space")
+	enter("min_height", "4000") // so that the film stays
+	do(t, page, "add it", click("#sheet-submit"), hidden("#sheet"))
+	mentions(t, page, "#rules", "Allows convert-only nodes")
+
 	do(t, page, "begin a webhook", click(`[data-part="webhooks"]`), click("#webhook-add"), visible("#sheet-url"))
 	enter("url", "https://receiver.invalid/")
 	do(t, page, "add it", click("#sheet-submit"), visible("#webhook-secret"), click("#sheet .button[data-close]"), visible("#webhooks [data-webhook]"))

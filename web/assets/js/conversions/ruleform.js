@@ -7,7 +7,7 @@ import { useEffect, useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { useSignal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
-import { Choice } from '../ui/components.js';
+import { Checkbox, Choice } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { bytes, span } from '../format.js';
 import { purposeText } from './formats.js';
@@ -36,7 +36,7 @@ function requestOf(fields) {
     folder: fields.has('folder') ? text('folder') : undefined, playlist: text('playlist'), next_episodes: whole('next_episodes'), preset: text('preset'),
     codecs: list('codecs'), not_codecs: list('not_codecs'), min_height: whole('min_height'), max_height: whole('max_height'),
     min_bit_rate: whole('min_bit_rate', 1e6), min_age_days: whole('min_age_days'), max_bytes: whole('max_bytes', 1e9),
-    replace: fields.has('replace'), min_ssim: Number(text('min_ssim')),
+    replace: fields.has('replace'), min_ssim: Number(text('min_ssim')), allow_convert_only: fields.has('allow_convert_only') || undefined,
   };
 }
 
@@ -104,5 +104,8 @@ function RuleForm({ folder, playlists }) {
       h('input', { type: 'checkbox', id: 'sheet-replace', name: 'replace', checked: replaces, onInput: () => { isReplacing.value = !replaces; } }),
       h('span', null, t('rules.replace')))),
     replaces && h('p', { class: 'small muted' }, t('rules.replace.hint')),
+    replaces && h('div', null,
+      h(Checkbox, { id: 'sheet-allow_convert_only', name: 'allow_convert_only' }, t('rules.allowConvertOnly')),
+      h('p', { class: 'small muted' }, t('rules.allowConvertOnly.hint'))),
     h('p', { id: 'rule-preview', class: `notice ${preview.value.look}`, role: 'status' }, preview.value.text || '…'));
 }

@@ -33,6 +33,7 @@ import { openNewRule, previewText } from './ruleform.js';
  * @property {number} [min_age_days]
  * @property {number} [max_bytes]
  * @property {boolean} [replace]
+ * @property {boolean} [allow_convert_only]
  * @property {number} [min_ssim]
  * @property {string} status
  * @property {number} converting
@@ -81,7 +82,8 @@ async function openDetails(id, changed) {
     confirm: rule.replace ? undefined : t('presets.saveConfirm'),
     run: (fields) => api.changeRule(id, { max_bytes: Math.round(Number(fields.get('max_bytes')) * gigabyte) }).then(changed),
     children: h('div', { class: 'join-part' },
-      h('p', { class: 'small muted' }, [presetFacts(rule), ...conditionsOf(rule)].join(' · ')),
+      h('p', { class: 'small muted' },
+        [presetFacts(rule), ...conditionsOf(rule), rule.allow_convert_only && t('rules.allowsConvertOnly')].filter(Boolean).join(' · ')),
       h('p', null, factsOf(rule)),
       rule.remaining && h('p', { class: 'notice' }, previewText(rule.remaining)),
       rule.remaining?.waiting && h('p', { class: 'notice warn' }, localised(rule.remaining.waiting)),
@@ -109,6 +111,7 @@ function Row({ rule, changed }) {
     h('div', { class: 'grow' },
       h('div', { class: 'name' }, h('bdi', null, name), h('span', { class: 'badge' }, `→ ${rule.preset}`),
         rule.replace && h('span', { class: 'badge warn' }, t('rules.replaces')),
+        rule.allow_convert_only && h('span', { class: 'badge' }, t('rules.allowsConvertOnly')),
         h('span', { class: `badge ${rule.status === 'active' ? 'good' : 'warn'}` }, t('rules.status.' + rule.status))),
       h('p', { class: 'small muted' }, factsOf(rule))),
     h('div', { class: 'job-actions' },
