@@ -431,7 +431,8 @@ export const lostFiles = () => call('/cluster/lost');
 const aboutJoining = { no_leader: 'join.noMajority', unavailable: 'join.noMajority' };
 export const joinCodes = async () => (await call('/cluster/join-codes', { quiet: true })).codes;
 /** Does not retry if the mesh is busy, because a held upgrade does not end by itself. */
-export const createJoinCode = () => call('/cluster/join-codes', { method: 'POST', quiet: true, meanings: aboutJoining });
+export const createJoinCode = (/** @type {boolean} */ convertOnly) =>
+  call('/cluster/join-codes', { method: 'POST', json: { convert_only: convertOnly }, quiet: true, meanings: aboutJoining });
 export const revokeJoinCode = (/** @type {string} */ id) => call(`/cluster/join-codes/${enc(id)}`, { method: 'DELETE', meanings: aboutJoining });
 export const secret = () => call('/cluster/secret');
 export const replaceSecret = (/** @type {boolean} */ endSessions) =>

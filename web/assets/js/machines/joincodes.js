@@ -1,8 +1,8 @@
 // @ts-check
 // The "Add a machine" dialog, in which administrators create, list and revoke join codes.
 //
-// For tests and scripts: [data-action=add-machine]; #join-create, #join-command, [data-choice=other|same|package], #join-loopback,
-// #join-status, #join-failure; #join-codes [data-code=ID] [data-action=revoke].
+// For tests and scripts: [data-action=add-machine]; #join-kind [value=storing|convertOnly], #join-create, #join-command,
+// [data-choice=other|same|package], #join-loopback, #join-warning, #join-status, #join-failure; #join-codes [data-code=ID] [data-action=revoke].
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h, render } from '../../vendor/preact/preact.js';
@@ -11,16 +11,21 @@ import * as api from '../api.js';
 import { Button, Choice, icon } from '../ui/components.js';
 import { openSheet } from '../ui/dialog.js';
 import { byId } from '../ui/dom.js';
-import { hour, listed } from '../format.js';
+import { dateTime, hour, listed } from '../format.js';
 import { t, tn } from '../i18n.js';
 import { Secret } from '../settings/people.js';
 
-/** @typedef {{id: string, by?: string, uses: number, expires_at: string}} JoinCode */
+/** @typedef {{id: string, by?: string, uses: number, expires_at: string, convert_only?: boolean}} JoinCode */
 /** @typedef {JoinCode & {code: string, addresses?: string[]}} NewCode */
 /** @typedef {{id: string, name: string, state: string}} Member */
 
 const pollEvery = 2000;
 const shownID = 8; // characters, as in malla nodes invite --list and the audit log
+const soon = 12 * 3600_000; // ms; a later expiry is shown with its date
+const kinds = ['storing', 'convertOnly'];
+
+/** The kind of node that a code admits. @param {JoinCode} code */
+const kindOf = (code) => (code.convert_only ? 'convertOnly' : 'storing');
 
 /** Opens the dialog. @param {{look?: string}} props */
 export const AddMachineButton = ({ look = 'compact' }) => h(Button, { class: look, icon: 'plus', action: 'add-machine',
@@ -28,6 +33,7 @@ export const AddMachineButton = ({ look = 'compact' }) => h(Button, { class: loo
 
 /** The state of one dialog. */
 class Joining {
+  kind = signal(kinds[0]);
   codes = signal(/** @type {JoinCode[]} */ ([]));
   created = signal(/** @type {NewCode | null} */ (null));
   nodes = signal(/** @type {Member[]} */ ([]));
@@ -48,7 +54,12 @@ class Joining {
   async create() {
     this.failure.value = '';
     try {
-      const created = await api.createJoinCode();
+      const convertOnly = this.kind.peek() === 'convertOnly';
+      const created = await api.createJoinCode(convertOnly);
+      if (convertOnly && !created.convert_only) { // an older node ignores the request, and its code would give the secret away
+        await api.revokeJoinCode(created.id);
+        throw new Error(t('join.tooOld'));
+      }
       this.replace(created.id, [created]);
       this.created.value = created;
     } catch (error) {
@@ -98,6 +109,7 @@ function AddMachine({ model }) {
   return h('div', { class: 'join-part' },
     valid ? h(Instructions, { key: valid.id, created: valid, number: model.nodes.value.length + 1 }) : [
       h('p', { key: 'text' }, t(created ? 'join.ended' : 'join.text')),
+      h(KindChoice, { key: 'kind', model }),
       h(Button, { key: 'create', id: 'join-create', class: 'primary', run: () => model.create() }, t('join.create'))],
     model.failure.value && h('p', { class: 'notice bad', id: 'join-failure', role: 'alert' }, model.failure.value),
     h('div', { id: 'join-status', role: 'status' }, arrived.length > 0
@@ -109,32 +121,44 @@ function AddMachine({ model }) {
       h('p', { class: 'small muted' }, t('join.revoke.hint'))));
 }
 
-const isLoopback = (/** @type {string} */ address) => address.startsWith('127.') || address.startsWith('[::1]');
+/** The kinds of node, each with its explanation. @param {{model: Joining}} props */
+const KindChoice = ({ model }) => h('div', { class: 'join-kinds', id: 'join-kind', role: 'radiogroup', 'aria-label': t('join.kind') },
+  kinds.map((kind) => h('label', { key: kind, class: 'node-row' },
+    h('input', { type: 'radio', name: 'kind', value: kind, checked: kind === model.kind.value, onChange: () => { model.kind.value = kind; } }),
+    h('span', { class: 'grow' }, h('span', { class: 'name' }, t('join.kind.' + kind)), h('span', { class: 'small muted' }, t(`join.kind.${kind}.hint`))))));
+
+/** @param {string} address host:port, or a URL in a convert-only code */
+const isLoopback = (address) => /^(https?:\/\/)?(127\.|\[::1\]|localhost(:|$))/.test(address);
 
 /** How to start a node with a new code. @param {{created: NewCode, number: number}} props number: of the next node */
-function Instructions({ created: { code, addresses = [], expires_at: expires }, number }) {
+function Instructions({ created, number }) {
+  const { code, addresses = [], expires_at: expires } = created;
+  const kind = kindOf(created);
   const where = useSignal('other');
   useEffect(() => /** @type {HTMLElement | null} */ (document.querySelector('#join-command + button'))?.focus(), []); // the focused button is gone
   /** @type {Record<string, string>} */
   const commands = { other: `malla serve --join ${code}`, same: `malla serve --data data${number} --join ${code}`, package: `MALLA_JOIN=${code}` };
   const command = commands[where.value];
   return h('div', { class: 'join-part' },
+    h('h3', null, t('join.kind.' + kind)),
     h(Choice, {
       label: t('join.where'), value: where.value, choices: Object.keys(commands), text: (name) => t('join.where.' + name),
       choose: (name) => { where.value = name; },
     }),
     where.value !== 'same' &&
-      addresses.every(isLoopback) && h('p', { class: 'notice warn', id: 'join-loopback' }, t('join.loopback', { addresses: listed(addresses) })),
+      addresses.every(isLoopback) && h('p', { class: 'notice warn', id: 'join-loopback' }, t('join.loopback.' + kind, { addresses: listed(addresses) })),
     h('p', null, t('join.how.' + where.value)),
     h(Secret, { key: command, id: 'join-command', label: t('join.command'), value: command }),
     where.value === 'package' && h('p', null, t('join.start'), ' ', h('code', null, 'sudo systemctl enable --now malla')),
-    h('p', { class: 'small' }, h('strong', null, t('join.secret')), ' ', t('join.valid', { time: hour(expires) })));
+    h('p', { class: 'small', id: 'join-warning' }, h('strong', null, t('join.warning.' + kind)), ' ', t('join.valid', { time: hour(expires) })));
 }
 
 /** @param {{code: JoinCode, isShown: boolean, revoke: () => unknown}} props */
 function Row({ code, isShown, revoke }) {
   const id = code.id.slice(0, shownID);
-  const facts = [code.by && t('join.by', { name: code.by }), tn('join.uses', code.uses), t('join.until', { time: hour(code.expires_at) })];
+  const isSoon = Date.parse(code.expires_at) - Date.now() < soon;
+  const until = isSoon ? t('join.until', { time: hour(code.expires_at) }) : t('join.untilDate', { date: dateTime(code.expires_at) });
+  const facts = [t('join.kind.' + kindOf(code)), code.by && t('join.by', { name: code.by }), tn('join.uses', code.uses), until];
   return h('li', { class: 'node-row', 'data-code': code.id },
     h('div', { class: 'grow' },
       h('div', { class: 'name' }, h('code', null, id), isShown && h('span', { class: 'badge' }, t('join.shown'))),
