@@ -40,6 +40,7 @@ const failure = signal('');
 const jobs = signal(/** @type {import('../conversions/jobs.js').Job[]} */ ([]));
 const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
 const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
+const lines = signal(/** @type {Map<string, number | undefined>} */ (new Map())); // bytes per second, by the name of a convert-only node
 const flags = signal(/** @type {import('../settings/meshsettings.js').Overruled[]} */ ([]));
 
 /** @param {Stats} now */
@@ -59,8 +60,16 @@ const loadFolders = () => isAdmin() && loadSources();
 const loadHomes = () => user.peek() && hasHomes.peek() && loadZones();
 const loadFlags = () => isAdmin() && api.settings().then(({ overruled = [] }) => { flags.value = overruled; }, () => {});
 
+/** Fetches the connection speeds of convert-only nodes, which the public stats lack. */
+async function loadLines() {
+  if (!isAdmin() || !stats.peek()?.workers.some((node) => node.convert_only && node.status !== 'offline')) return;
+  /** @type {{nodes: {name: string, line?: number}[]}} */
+  const { nodes } = await api.listNodes().catch(() => ({ nodes: [] })); // the cards work without them
+  lines.value = new Map(nodes.map(({ name, line }) => [name, line]));
+}
+
 function load() {
-  loadStats();
+  loadStats().then(loadLines);
   loadJobs();
   loadPast();
   loadWork();
@@ -80,7 +89,7 @@ function watch() {
   live.resync.on(load);
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
   const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery),
-    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery)];
+    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery), setInterval(seen(loadLines), workEvery)];
   load();
   return () => {
     live.stop();
@@ -104,16 +113,17 @@ export function Dashboard() {
   if (!now) return h('h1', null, failure.value ? t('dash.failed', { detail: failure.value }) : t('nav.machines'));
   const { storage, workers } = now;
   const findings = now.findings ?? missing(workers);
+  const nodes = isFirst ? workers.map((node) => ({ ...node, line: lines.value.get(node.worker_id) })) : workers;
   return [
     failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, t('dash.failed', { detail: failure.value })),
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' },
       flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
-    h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
+    h(Nodes, { key: 'nodes', nodes, findings, isAdmin: isFirst, done: loadStats }),
     h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }),
       isFirst && h(ForWhom, { users: work.value }),
-      isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
+      isFirst && h(Sources, { nodes: workers.filter((node) => !node.convert_only).length }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
   ];

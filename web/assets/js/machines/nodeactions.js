@@ -47,21 +47,25 @@ export const UndrainButton = ({ name, done }) => h(Button, { class: 'compact', a
   done();
 } }, t('node.undrain'));
 
-/** Removes an offline or drained node from the mesh. @param {About} props */
-export const ForgetButton = ({ name, done }) => h(Button, { class: 'compact', action: 'forget', label: `${t('node.forget')} ${name}`, run: () => openSheet({
+/** Removes an offline, drained or convert-only node from the mesh. @param {About & {convertOnly?: boolean}} props */
+export const ForgetButton = ({ name, convertOnly = false, done }) =>
+  h(Button, { class: 'compact', action: 'forget', label: `${t('node.forget')} ${name}`, run: () => forget(name, convertOnly, done) }, t('node.forget'));
+
+/** Asks whether to remove a node. @param {string} name @param {boolean} convertOnly it has no files to lose @param {() => void} done */
+const forget = (name, convertOnly, done) => openSheet({
   title: t('node.forget.title'), name, confirm: t('node.forget.confirm'), danger: true,
   async run() {
     try {
       await api.forgetNode(name, false);
     } catch (error) {
-      if (error.status !== 409) throw error;
+      if (error.status !== 409 || convertOnly) throw error;
       setTimeout(() => force(name, done, error.message)); // after this dialog has closed
       return;
     }
     done();
   },
-  children: h('p', null, t('node.forget.text')),
-}) }, t('node.forget'));
+  children: h('p', null, t(convertOnly ? 'node.forget.convertOnly' : 'node.forget.text')),
+});
 
 /**
  * Asks whether to remove a node even though files will be lost.

@@ -1,14 +1,15 @@
 // @ts-check
 // The nodes on the dashboard: a diagram of all nodes that highlights problems, and detail cards with actions.
 //
-// For tests and scripts: #mesh-picture [data-spot=NAME][data-level]; #node-cards [data-node=NAME][data-status] with [data-action].
+// For tests and scripts: #mesh-picture [data-spot=NAME][data-level]; #node-cards [data-node=NAME][data-status] with [data-action];
+// #nodes-off, which has the cards of the convert-only nodes that are off while it is open.
 
 import { useLayoutEffect, useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { useSignal } from '../../vendor/preact/signals.js';
 import { canRemoveNodes } from './findings.js';
 import { ago, bytes, decimal, percent, span } from '../format.js';
-import { has, t } from '../i18n.js';
+import { has, t, tn } from '../i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { place } from './meshlayout.js';
 import { DrainButton, ForgetButton, HoursButton, PauseButton, UndrainButton } from './nodeactions.js';
@@ -33,6 +34,7 @@ import { Button, icon } from '../ui/components.js';
  * @property {number} [disk_total_bytes]
  * @property {number} [damaged_chunks]
  * @property {boolean} [convert_only]
+ * @property {number} [line] bytes per second; the dashboard adds it from GET /nodes
  * @property {boolean} [paused]
  * @property {string} [hours]
  * @property {string} [time_zone]
@@ -42,6 +44,7 @@ import { Button, icon } from '../ui/components.js';
  * @property {{chunks: number, bytes: number, seconds?: number}} [repair]
  */
 
+const megabit = 1e6 / 8; // bytes
 const few = 6; // up to this many nodes, each gets a card
 const inTrouble = 6; // maximum cards for nodes with problems, in a large mesh
 
@@ -79,11 +82,16 @@ const levelOf = (node, trouble) => trouble?.level ?? (idleReason(node) ? 'note' 
 
 /**
  * The diagram and the cards. In a large mesh, only nodes with problems and the selected node get a card.
+ * Convert-only nodes that are off are folded into one line, because there may be hundreds.
  * @param {{nodes: Worker[], findings: Finding[], isAdmin: boolean, done: () => void}} props
  */
-export function Nodes({ nodes, findings, isAdmin, done }) {
+export function Nodes({ nodes: all, findings, isAdmin, done }) {
   const pressed = useSignal('');
   const worst = troubles(findings);
+  const isOff = (/** @type {Worker} */ node) => node.convert_only && node.status === 'offline' && !worst.has(node.worker_id);
+  const nodes = all.filter((node) => !isOff(node));
+  const off = all.filter(isOff);
+  const canRemove = canRemoveNodes(findings);
   const isMany = nodes.length > few;
   const ill = nodes.filter((node) => ['bad', 'risk'].includes(levelOf(node, worst.get(node.worker_id)))).slice(0, inTrouble);
   const chosen = nodes.find((node) => node.worker_id === pressed.value);
@@ -96,9 +104,20 @@ export function Nodes({ nodes, findings, isAdmin, done }) {
       press: isMany ? (name) => { pressed.value = pressed.peek() === name ? '' : name; } : undefined,
     }),
     h('ul', { class: `node-cards ${isMany ? '' : 'all'}`, id: 'node-cards', 'aria-label': t('picture.details') }, detailed.map((node) => h(Card, {
-      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, canRemove: canRemoveNodes(findings),
+      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, canRemove,
       done, close: node === chosen && isMany ? () => { pressed.value = ''; } : undefined,
-    }))));
+    }))),
+    off.length > 0 && h(OffNodes, { nodes: off, isAdmin, canRemove, done }));
+}
+
+/** The convert-only nodes that are off. @param {{nodes: Worker[], isAdmin: boolean, canRemove: boolean, done: () => void}} props */
+function OffNodes({ nodes, ...actions }) {
+  const isOpen = useSignal(false);
+  const onToggle = (/** @type {{currentTarget: HTMLDetailsElement}} */ event) => { isOpen.value = event.currentTarget.open; };
+  return h('details', { class: 'nodes-off', id: 'nodes-off', onToggle },
+    h('summary', null, tn('picture.off', nodes.length)),
+    h('p', { class: 'small muted' }, t('picture.off.hint')),
+    isOpen.value && h('ul', { class: 'node-cards' }, nodes.map((node) => h(Card, { key: node.worker_id, node, ...actions }))));
 }
 
 /**
@@ -159,7 +178,7 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
       !node.draining && h(HoursButton, { name, hours: node.hours, done }),
       !isGone && !node.draining && !node.convert_only && h(DrainButton, { name, done }),
       node.draining && h(UndrainButton, { name, done }),
-      canRemove && (isGone || node.convert_only || node.draining === 'empty') && h(ForgetButton, { name, done })));
+      canRemove && (isGone || node.convert_only || node.draining === 'empty') && h(ForgetButton, { name, convertOnly: node.convert_only, done })));
 }
 
 /** How much a node still has to copy, and what it is waiting for. @param {{node: Worker}} props */
@@ -179,14 +198,16 @@ const badgeClasses = { good: 'good', busy: 'info', note: 'info', risk: 'warn', b
 function Meters({ node }) {
   const {
     cpu_load: cpu, memory_mb: memory, memory_total_mb: allMemory = 0, jobs_in_progress: tasks, slots = 0, disk_free_bytes: free = 0,
-    disk_total_bytes: disk = 0, damaged_chunks: damaged = 0,
+    disk_total_bytes: disk = 0, damaged_chunks: damaged = 0, line = 0,
   } = node;
   const room = [t('node.free', { size: bytes(free) }), damaged > 0 && t('node.damaged', { count: decimal(damaged) })].filter(Boolean).join(', ');
   return h('div', { class: 'meters' },
     h(Meter, { name: t('node.cpu'), text: percent(cpu), part: cpu, isFine: true }),
     allMemory > 0 && h(Meter, { name: t('node.memory'), text: `${bytes(memory * 1e6)} / ${bytes(allMemory * 1e6)}`, part: memory / allMemory }),
     disk > 0 && h(Meter, { name: t('node.disk'), text: room, part: 1 - free / disk }),
-    slots > 0 && h(Meter, { name: t('node.tasks'), text: `${decimal(tasks)} / ${decimal(slots)}`, part: tasks / slots, isFine: true }));
+    slots > 0 && h(Meter, { name: t('node.tasks'), text: `${decimal(tasks)} / ${decimal(slots)}`, part: tasks / slots, isFine: true }),
+    line > 0 && h('div', { class: 'meter node-line' }, h('span', { class: 'muted' }, t('node.line')),
+      h('span', { class: 'number' }, `${decimal(line / megabit, line < 10 * megabit ? 1 : 0)} ${t('mesh.megabits')}`)));
 }
 
 /** @param {{name: string, text: string, part: number, isFine?: boolean}} props part: 0 to 1; isFine: no warning colour when full */

@@ -82,7 +82,9 @@ async function load() {
 }
 
 function render() {
-  list.render([...nodes].sort((a, b) => String(a.name).localeCompare(String(b.name))));
+  // Convert-only nodes have no page to switch to: they come last, and only the dashboard lists those that are off.
+  const shown = nodes.filter((node) => !node.convert_only || !['dead', 'left'].includes(node.state));
+  list.render(shown.sort((a, b) => Number(a.convert_only ?? false) - Number(b.convert_only ?? false) || String(a.name).localeCompare(String(b.name))));
   showMessage(byId('nodes-note'), failure ? t(failure) : strengthText(strength));
 }
 
@@ -114,10 +116,6 @@ function makeNode() {
       state.className = `badge ${looks[node.state] ?? ''}`;
       setText(state, has('nodes.state.' + node.state) ? t('nodes.state.' + node.state) : node.state ?? '');
       if (node.convert_only) setText(role, t('nodes.role.convertOnly'));
-      if (node.convert_only && node.state !== 'alive') {
-        state.className = 'badge';
-        setText(state, t('node.state.off'));
-      }
       aside.hidden = !(new Date(node.aside_until) > Date.now());
       setText(aside, t('nodes.aside', { time: time(node.aside_until) }));
       const trouble = [node.log === 'halted' ? 'nodes.log.halted' : 'nodes.disk.' + node.disk, 'nodes.log.' + node.log].find(has);
@@ -128,6 +126,7 @@ function makeNode() {
       if (node.draining) setText(draining, t('nodes.badge.' + node.draining));
       clock.hidden = !node.clock_off;
       setText(clock, t('nodes.clock'));
+      url.hidden = !origin && Boolean(node.convert_only);
       setText(url, origin || t('nodes.noAddress'));
       mark.hidden = !isHere(node);
       setText(mark, t('nodes.here'));
