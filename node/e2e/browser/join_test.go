@@ -21,8 +21,13 @@ const addMachine = `.dash-head [data-action="add-machine"]`
 // offer the Clipboard API on loopback addresses even without HTTPS.
 func adminDashboard(t *testing.T, nd *nodetest.Node, user, password string) context.Context {
 	t.Helper()
+	return adminDashboardAt(t, strings.Replace(nd.PageURL(), "127.0.0.1", "malla.test", 1), user, password)
+}
+
+func adminDashboardAt(t *testing.T, url, user, password string) context.Context {
+	t.Helper()
 	page := browser(t, chromedp.Flag("host-resolver-rules", "MAP malla.test 127.0.0.1"), chromedp.Flag("no-proxy-server", true))
-	do(t, page, "sign in", chromedp.Navigate(strings.Replace(nd.PageURL(), "127.0.0.1", "malla.test", 1)), visible("#login-user"),
+	do(t, page, "sign in", chromedp.Navigate(url), visible("#login-user"),
 		chromedp.SendKeys(chromedp.CSS("#login-user"), user), chromedp.SendKeys(chromedp.CSS("#login-pass"), password),
 		click("#login-submit"), visible("#app-view"), to("dashboard"), visible(addMachine))
 	eval[bool](t, page, listen)
@@ -58,6 +63,7 @@ func TestJoinWithACodeFromTheDashboard(t *testing.T) {
 	hasCodes(0)
 	do(t, page, "create a code", click("#join-create"), visible("#join-loopback"), visible("#join-command + button:focus"))
 	hasCodes(1)
+	mentions(t, page, "#join-warning", "access to everything")
 	usable(t, page, "a new join code")
 	isTrue(t, page, "there is no Clipboard API", `addEventListener('copy', () => { window.copied = String(getSelection()); }), !navigator.clipboard`)
 	do(t, page, "copy", click("#join-command + button"))
@@ -75,7 +81,7 @@ func TestJoinWithACodeFromTheDashboard(t *testing.T) {
 	second := m.Add(func(_ int, cfg *node.Config) { cfg.Secret, cfg.Join = "", []string{code} })
 	m.WaitVotes()
 	reads(t, page, "#join-status", "node2 has joined.")
-	mentions(t, page, "#join-codes", "by root · 1 use")
+	mentions(t, page, "#join-codes", "Storing node · by root · 1 use")
 	do(t, page, "close, which removes the code from the page", click(dismiss), absent("#join-command"))
 
 	mentions(t, page, "#condition", "Add a third node")
@@ -96,6 +102,37 @@ func TestJoinWithACodeFromTheDashboard(t *testing.T) {
 	namesTheCure(t, page, "malla nodes shrink")
 	do(t, page, "ask for a code without a majority", click(addMachine), click("#join-create"))
 	mentions(t, page, "#join-failure", "most nodes are online")
+	noComplaints(t, page)
+}
+
+func TestConvertOnlyNodeJoinsWithACodeFromTheDashboard(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	m := nodetest.New(t, 1)
+	m.Node(0).Admin()
+	page := adminDashboardAt(t, m.Node(0).PageURL(), "root", "correct horse") // the node would look up a host name, which goes into the code
+	do(t, page, "choose the kind", click(addMachine), click(`#join-kind [value="convertOnly"]`))
+	usable(t, page, "the kinds of node")
+	do(t, page, "create a code", click("#join-create"), visible("#join-command"))
+	mentions(t, page, "#join-loopback", "Open this page at")
+	mentions(t, page, "#join-warning", "see the films")
+	mentions(t, page, "#join-codes", "Convert-only node · by root")
+	code := strings.TrimPrefix(eval[string](t, page, `document.querySelector('#join-command').value`), "malla serve --join ")
+	laptop := m.Add(func(_ int, cfg *node.Config) { cfg.Secret, cfg.Join = "", []string{code} })
+	reads(t, page, "#join-status", "node2 has joined.")
+	do(t, page, "see its card", click("#sheet .button[data-close]"), visible(`#node-cards [data-node="node2"]`))
+	reads(t, page, `#node-cards [data-node="node2"] .node-role`, "convert-only")
+	mentions(t, page, `#node-cards [data-node="node2"] .node-line`, "Mbit/s")
+	do(t, page, "find no link to it", to("account"), click("#show-nodes"), visible(`#nodes [data-node="node2"]`), hidden(`#nodes [data-node="node2"] a`),
+		hidden(`#nodes [data-node="node2"] .url`))
+
+	laptop.Stop()
+	do(t, page, "see it leave the lists", absent(`#nodes [data-node="node2"]`), click("#nodes-dialog [data-close]"), to("dashboard"),
+		visible("#nodes-off"), absent(`#dashboard [data-node="node2"]`))
+	reads(t, page, "#nodes-off summary", "1 convert-only node is off")
+	do(t, page, "ask to remove it", click("#nodes-off summary"), click(`#nodes-off [data-action="forget"]`))
+	mentions(t, page, "#sheet", "loses its access")
+	do(t, page, "remove it", click(confirm), absent("#nodes-off"))
 	noComplaints(t, page)
 }
 
