@@ -2,6 +2,7 @@ package clients_test
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"os"
 	"os/exec"
@@ -15,6 +16,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/e2e"
+	"malla/node/helper/wire"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
@@ -112,4 +114,38 @@ func TestProxyHidesAnUpgrade(t *testing.T) {
 		}
 	}
 	t.Logf("%d requests", done.Load())
+}
+
+// TestProxyPassesConvertOnlyNodes opens the tunnel of a convert-only node through the proxies of the examples and of the manual.
+func TestProxyPassesConvertOnlyNodes(t *testing.T) {
+	suite.Slow(t)
+	suite.Tool(t, "nginx")
+	addr := nodetest.ReserveAddr(t)
+	nodes := []string{addr, addr, addr}
+	nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.HTTP = addr })
+	manual, err := os.ReadFile("../../../docs/https.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.ReserveAddr(t), "nginx of the manual": nodetest.ReserveAddr(t)}
+	locations := regexp.MustCompile(`(?s)location [^{]*\{.*?\}`).FindAllString(config, -1)
+	e2e.Nginx(t, front["nginx"], strings.Join(locations, "\n"), regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`).FindString(config))
+	block := regexp.MustCompile("(?s)```nginx\n(.*?)```").FindSubmatch(manual)[1]
+	e2e.Nginx(t, front["nginx of the manual"], strings.ReplaceAll(string(block), "127.0.0.1:8000", addr))
+	if suite.All() {
+		front["caddy"] = nodetest.ReserveAddr(t)
+		caddy(t, front["caddy"], nodes)
+	}
+	own, err := wire.Certificate(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for proxy, addr := range front {
+		tunnel, err := wire.Dial(t.Context(), nil, "http://"+addr, own)
+		if err != nil {
+			t.Errorf("through %s: %v", proxy, err)
+			continue
+		}
+		tunnel.Close()
+	}
 }
