@@ -3,6 +3,7 @@
 #   echo "MALLA_SECRET=$(openssl rand -hex 32)" > .env && chmod 600 .env     # once: create the shared secret of the mesh
 #   docker compose up --build --detach --wait
 #   docker compose logs | grep setup=      # the one-time setup link for the first administrator; open it on port 8001
+#   docker compose up --detach --scale converter=4      # add four convert-only nodes
 #
 # Web page and API: http://localhost:8001, :8002 or :8003. Grafana: http://localhost:3000, Prometheus: :9090.
 # Every image name can be replaced in .env: MALLA_IMAGE, MALLA_BUILDER, MALLA_RUNTIME, PROMETHEUS_IMAGE, GRAFANA_IMAGE.
@@ -59,6 +60,19 @@ services:
     environment: {<<: *settings, MALLA_NAME: node3}
     ports: ["8003:8000"]
     volumes: ["node3:/data"]
+
+  # Convert-only nodes, started by --scale converter=N. They join with the secret, or with MALLA_CONVERTER_CODE if .env has it:
+  # a code from malla nodes invite --convert-only.
+  converter:
+    <<: *node
+    deploy: {replicas: 0}
+    depends_on: [node1, node2, node3]    # so they stop first, while the mesh can still remove them
+    command: [serve, --convert-only, --leave-on-stop]
+    environment:
+      MALLA_JOIN: ${MALLA_CONVERTER_CODE:-node1:7946,node2:7946,node3:7946}
+      # Compose cannot omit a variable, so the code overwrites the secret. A node with such a code does not use this value.
+      MALLA_SECRET: ${MALLA_CONVERTER_CODE:-${MALLA_SECRET}}
+      MALLA_LOG_FORMAT: ${MALLA_LOG_FORMAT:-json}
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
