@@ -56,7 +56,7 @@ install: ## build and install malla with its man pages, shell completion and sys
 	@if command -v $(GO) >/dev/null || [ ! -x bin/malla ]; then .ci/install go && $(MAKE) --no-print-directory build; fi
 	.ci/package/install '$(PREFIX)' '$(DESTDIR)'
 
-release: ## build a release in bin/release: archives, packages for Debian, Fedora and Alpine, SBOMs and checksums (VERSION=1.2.3 if there is no tag, ARGS=linux/amd64 for one platform)
+release: ## build a release in bin/release: archives for Linux, macOS and Windows, packages for Debian, Fedora and Alpine, SBOMs and checksums (VERSION=1.2.3 if there is no tag, ARGS=linux/amd64 for one platform)
 	@.ci/install go
 	@$(MAKE) --no-print-directory build
 	.ci/package/release '$(VERSION)' $(ARGS)
