@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
 	"time"
 
@@ -83,6 +84,9 @@ func (n *Node) setupToken() string {
 func shellWord(path string) string {
 	if !strings.ContainsAny(path, " \t\n'\"$&|;<>()*?[]{}#!`") {
 		return path
+	}
+	if runtime.GOOS == "windows" { // both of its shells take these quotes, and no path has them
+		return `"` + path + `"`
 	}
 	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
 }

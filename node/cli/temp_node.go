@@ -62,7 +62,10 @@ func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode,
 	if err != nil {
 		return cli.TempNode{}, errors.Join(err, stop(true))
 	}
-	started := cli.TempNode{URL: n.URL(), Token: token, Files: localFiles{n.LocalFiles()}, Resumed: missing == nil, Stop: stop}
+	started := cli.TempNode{URL: n.URL(), Token: token, Resumed: missing == nil, Stop: stop}
+	if canLink(dir) {
+		started.Files = localFiles{n.LocalFiles()}
+	}
 	if invites {
 		code, err := n.InvitationCode(ctx)
 		if err != nil {
@@ -71,6 +74,15 @@ func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode,
 		started.Code = code.Text()
 	}
 	return started, nil
+}
+
+// canLink reports whether symbolic links can be made in dir. Windows allows few users that, and without them a node
+// cannot read a source in place.
+func canLink(dir string) bool {
+	link := filepath.Join(dir, "link")
+	os.Remove(link) // of a command that was killed
+	defer os.Remove(link)
+	return os.Symlink(dir, link) == nil
 }
 
 // removeTempNode removes all that a stopped node has written.

@@ -86,8 +86,11 @@ var redial = retry.Backoff{First: 250 * time.Millisecond, Max: 4 * time.Second}
 // Run works for the mesh until ctx ends. It fails with [ErrUnknown], or with [wire.ErrNotUpgraded] if it has never joined and
 // only the secret could admit it.
 func (h *Helper) Run(ctx context.Context) error {
-	if err := errors.Join(os.RemoveAll(h.cfg.Scratch), os.MkdirAll(h.cfg.Scratch, 0o700)); err != nil {
-		return fmt.Errorf("empty the scratch folder: %w", err)
+	if err := os.RemoveAll(h.cfg.Scratch); err != nil { // on Windows, a virus scanner may have a file open
+		h.log.Warn("cannot remove the files of earlier tasks", "err", err)
+	}
+	if err := os.MkdirAll(h.cfg.Scratch, 0o700); err != nil {
+		return fmt.Errorf("create the scratch folder: %w", err)
 	}
 	defer h.runs.close()
 	told := ""
