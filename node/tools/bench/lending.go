@@ -71,12 +71,13 @@ func lentSpeed(ctx context.Context, s settings, out *report) ([][]string, error)
 	}, nil
 }
 
-// invite returns a convert-only code.
+// invite returns a convert-only code. From then on, the user is an administrator.
 func (r *rig) invite(ctx context.Context) (string, error) {
 	admin, err := r.administrator(ctx)
 	if err != nil {
 		return "", err
 	}
+	r.user = admin
 	made, err := admin.CreateJoinCodeFor(ctx, api.JoinCodeRequest{ConvertOnly: true})
 	return made.Code, err
 }

@@ -41,6 +41,9 @@ func (l *load) lend(ctx context.Context, r *rand.Rand, _ int) {
 	}
 	i := l.mesh.ConvertOnly(1)
 	err := l.mesh.Replace(i, l.program)
+	if r.IntN(3) > 0 {
+		l.pauseMembers(ctx, true) // otherwise they take all tasks; the mesh may refuse it
+	}
 	retry.Sleep(ctx, time.Duration(5+r.IntN(25))*time.Second)
 	if err == nil && !l.mesh.Running(i) {
 		err = errors.New("it has ended: " + lastWords(l.mesh.LogFile(i)))
@@ -49,6 +52,7 @@ func (l *load) lend(ctx context.Context, r *rand.Rand, _ int) {
 	if err = errors.Join(err, stop(i)); err != nil {
 		l.ledger.lie("the convert-only node: " + err.Error())
 	}
+	l.pauseMembers(ctx, false) // likewise; it is repeated at the end
 	retry.Sleep(ctx, time.Duration(r.IntN(15))*time.Second)
 }
 
@@ -95,6 +99,8 @@ func (t *transcoder) killHost(ctx context.Context) error {
 }
 
 func (l *load) pauseMembers(ctx context.Context, paused bool) error {
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
 	admin := &httpapi.Client{Base: l.mesh.URL(0), Token: l.admin}
 	for i := range l.mesh.Len() {
 		if _, err := admin.ChangeNode(ctx, l.mesh.Name(i), api.NodeChange{Paused: &paused}); err != nil {

@@ -89,6 +89,9 @@ func (t *transcoder) checkResult(ctx context.Context) error {
 func (t *transcoder) finish(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	if err := t.pauseMembers(ctx, false); err != nil {
+		return err
+	}
 	if t.film != "" {
 		if err := t.transcode(ctx, 0); err != nil {
 			return fmt.Errorf("resume malla transcode: %w", err)
