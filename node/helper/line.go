@@ -33,6 +33,9 @@ func (h *Helper) measureLine(ctx context.Context, s *session, meshBusy bool) err
 	if last.speed != 0 && (h.Busy() > 0 || last.address == s.address && !passedOver) {
 		return nil
 	}
+	if err := s.call(ctx, "POST", "/line", nil, nil); err != nil { // waits for its turn
+		return err
+	}
 	down, err := speedOf(func(size int) error {
 		body, err := s.do(ctx, "GET", fmt.Sprint("/line?bytes=", size), nil)
 		if err != nil {

@@ -57,6 +57,7 @@ type Host struct {
 	log     *slog.Logger
 	guesses *auth.Throttle
 	checks  chan struct{} // holds a value for each output that is being checked
+	line    chan struct{} // holds a value for each helper that measures its line
 	wake    chan struct{} // holds a value if the sessions must be reviewed
 
 	tunnels, strays *listener // of helpers that are welcome, and of connections to other ports
@@ -76,7 +77,7 @@ func New(cfg Config) *Host {
 	const freeGuesses = 10
 	return &Host{
 		cfg: cfg, log: cfg.Logger, guesses: auth.NewThrottle(freeGuesses, cfg.Now), checks: make(chan struct{}, max(2, cfg.Processors)),
-		wake: make(chan struct{}, 1), tunnels: newListener(), strays: newListener(),
+		line: make(chan struct{}, lineTurns), wake: make(chan struct{}, 1), tunnels: newListener(), strays: newListener(),
 		sessions: map[state.NodeID]*session{}, gone: map[state.NodeID]Presence{},
 	}
 }

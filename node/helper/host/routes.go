@@ -19,7 +19,8 @@ import (
 func (h *Host) routes() http.Handler {
 	mux := http.NewServeMux()
 	for pattern, serve := range map[string]func(http.ResponseWriter, *http.Request, *session){
-		"GET /orders": serveBoard, "POST /status": h.serveStatus, "POST /goodbye": h.serveGoodbye, "GET /line": sendProbe, "PUT /line": takeProbe,
+		"GET /orders": serveBoard, "POST /status": h.serveStatus, "POST /goodbye": h.serveGoodbye,
+		"POST /line": h.awaitLine, "GET /line": sendProbe, "PUT /line": takeProbe,
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { serve(w, r, sessionOf(r)) })
 	}
@@ -93,6 +94,7 @@ func (h *Host) serveStatus(w http.ResponseWriter, r *http.Request, s *session) {
 	if !readJSON(w, r, &status) {
 		return
 	}
+	s.endTurn()
 	for key, p := range status.Progress {
 		if o := s.order(key); o != nil {
 			o.setProgress(p)
@@ -122,21 +124,6 @@ func (h *Host) serveGoodbye(w http.ResponseWriter, r *http.Request, s *session) 
 	if _, err := h.cfg.Propose(r.Context(), state.RemoveHelper{ID: s.id, At: h.cfg.Now().UTC()}); err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	}
-}
-
-var zeros [32 << 10]byte
-
-func sendProbe(w http.ResponseWriter, r *http.Request, _ *session) {
-	left, _ := strconv.Atoi(r.URL.Query().Get("bytes"))
-	for left = min(left, wire.MaxProbeBytes); left > 0; left -= len(zeros) {
-		if _, err := w.Write(zeros[:min(left, len(zeros))]); err != nil {
-			return
-		}
-	}
-}
-
-func takeProbe(_ http.ResponseWriter, r *http.Request, _ *session) {
-	io.CopyN(io.Discard, r.Body, wire.MaxProbeBytes)
 }
 
 // sendInput sends the bytes from one offset to another, if they are in the order's spans.

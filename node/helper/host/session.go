@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"malla/cluster/state"
@@ -26,6 +27,9 @@ type session struct {
 	admitted uint64 // log index from which the state has its record
 	slots    int
 	threads  int
+
+	inLine atomic.Bool            // it waits for its turn to measure its line, or has it
+	turn   atomic.Pointer[func()] // ends that
 
 	// Guarded by the mutex of the host.
 	worker     *worker.Worker // nil while it has had no task for a while

@@ -117,7 +117,7 @@ type Goodbye struct {
 	Forever bool `json:"forever,omitempty"` // the mesh forgets the helper
 }
 
-// How a line is measured: with GET /line?bytes=N and PUT /line.
+// How a line is measured: with GET /line?bytes=N and PUT /line, after POST /line has been answered.
 const (
 	MaxProbeBytes = 4 << 20
 	MaxLine       = 1e10 // bytes a second
