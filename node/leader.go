@@ -31,12 +31,13 @@ type leader struct {
 	sweepEvery time.Duration // interval between checks for expired records
 	log        *slog.Logger
 
-	turns         schedule.Usage                 // scheduling fairness, as far as this leader has seen
-	absence       schedule.OfflineTracker        // nodes that this leader has seen go down
-	absentHelpers map[state.NodeID]bool          // see [leader.markAway]
-	silent        atomic.Pointer[[]state.NodeID] // nodes that did not answer the last poll for progress
-	clockWarnings rate.Sometimes                 // limits warnings about the clock
-	holdWarnings  rate.Sometimes                 // see [leader.holdOriginals]
+	turns         schedule.Usage                        // scheduling fairness, as far as this leader has seen
+	absence       schedule.OfflineTracker               // nodes that this leader has seen go down
+	absentHelpers map[state.NodeID]bool                 // see [leader.markAway]
+	silent        atomic.Pointer[[]state.NodeID]        // nodes that did not answer the last poll for progress
+	ending        atomic.Pointer[map[state.TaskID]bool] // according to that poll; see [schedule.Reports.Ending]
+	clockWarnings rate.Sometimes                        // limits warnings about the clock
+	holdWarnings  rate.Sometimes                        // see [leader.holdOriginals]
 }
 
 // An leaderCluster is the part of the cluster that the leader's duties use.
@@ -57,6 +58,7 @@ func (l *leader) lead(ctx context.Context) {
 	l.clockWarnings = rate.Sometimes{Interval: time.Hour}
 	l.holdWarnings = rate.Sometimes{Interval: time.Hour}
 	l.silent.Store(nil)
+	l.ending.Store(nil)
 	var watch sync.WaitGroup
 	watch.Go(func() { l.watchProgress(ctx) })
 	defer watch.Wait()
@@ -111,6 +113,9 @@ func (l *leader) assign(ctx context.Context, view *state.View) {
 func (l *leader) mesh() schedule.Mesh {
 	nodes := l.peers.nodeInfos()
 	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns, BuildMask: ffmpeg.BuildMask}
+	if ending := l.ending.Load(); ending != nil {
+		m.Ending = *ending
+	}
 	for _, k := range slices.Concat(nodes, l.peers.helperInfos()) {
 		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)

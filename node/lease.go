@@ -146,6 +146,7 @@ func (l *leader) pollProgress(ctx context.Context, view *state.View) schedule.Re
 	}
 	wg.Wait()
 	l.silent.Store(&silent)
+	l.ending.Store(new(heard.Ending()))
 	return heard
 }
 

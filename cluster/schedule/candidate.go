@@ -28,6 +28,7 @@ const (
 type candidate struct {
 	Node
 	excluded      bool
+	ending        int                            // segments of a helper that are almost done
 	tasks         [len(state.TaskQueues)]int     // assigned tasks, per queue
 	queuedSeconds [len(state.TaskQueues)]float64 // their expected CPU seconds
 	freeMemory    float64                        // bytes of memory not yet reserved
@@ -42,7 +43,7 @@ func (c *candidate) accepts(lane state.TaskQueue) bool {
 		return false
 	}
 	n := c.tasks[lane]
-	if n < c.Slots {
+	if n < c.Slots || lane == state.LongQueue && n < c.Slots+min(c.ending, c.Slots) {
 		return true
 	}
 	return lane == state.QuickQueue && n < aheadTasks*c.Slots && c.queuedSeconds[lane] < aheadSeconds*float64(c.Slots)

@@ -122,6 +122,9 @@ func (p *planner) savesTime(c *candidate, l loan) bool {
 	if c.DiskFree > 0 && diskFactor*l.bytes > float64(c.DiskFree) {
 		return false
 	}
+	if p.lane == state.LongQueue && c.tasks[p.lane] >= c.Slots && !p.hasTwice(l.cost) { // the last tasks go to whoever is free first
+		return false
+	}
 	sharing := 1
 	for _, tasks := range c.tasks {
 		sharing += tasks
@@ -132,6 +135,27 @@ func (p *planner) savesTime(c *candidate, l loan) bool {
 	}
 	b := p.backlog()
 	return seconds <= (b.seconds-l.cost)/float64(l.slots+b.lent-c.tasks[p.lane])
+}
+
+// hasTwice reports whether twice so many CPU seconds wait in the queue that is being filled.
+func (p *planner) hasTwice(seconds float64) bool {
+	p.backlog()
+	return p.waiting-p.placed >= 2*seconds
+}
+
+// Ending returns the tasks that are almost done. A helper gets its next task then, and starts it while its host checks
+// and stores the last one.
+func (r Reports) Ending() map[state.TaskID]bool {
+	const almost = 0.7
+	ending := map[state.TaskID]bool{}
+	for _, tasks := range r {
+		for id, p := range tasks {
+			if p.Fraction >= almost {
+				ending[id] = true
+			}
+		}
+	}
+	return ending
 }
 
 // A backlog is the work in one queue that the members have yet to do.

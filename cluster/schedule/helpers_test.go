@@ -87,3 +87,20 @@ func TestHelperHasTimeToFindAnotherHost(t *testing.T) {
 		t.Errorf("got %v, %v and %v, want it moved only in the end", first, soon, late)
 	}
 }
+
+func TestHelperGetsItsNextSegmentInAdvance(t *testing.T) {
+	for _, row := range []struct {
+		segments int
+		done     float64
+		want     string
+	}{{5, 0.2, ""}, {5, 0.9, "f-3>pc"}, {3, 0.9, ""}} {
+		m := newMesh(t)
+		m.largeFilm(row.segments)
+		m.assign(now, "f-1", "n1", "f-2", "pc")
+		heard := Reports{"n1": {"f-1": {Fraction: row.done}}, "pc": {"f-2": {Fraction: row.done}}}
+		nodes := []Node{{ID: "n1", Slots: 1}, {ID: "pc", Slots: 1, Helper: true, Line: 1e9}}
+		if got := written(Plan(m.s.View(), Mesh{Nodes: nodes, Ending: heard.Ending()}, now)); got != row.want {
+			t.Errorf("%+v: got %q", row, got)
+		}
+	}
+}

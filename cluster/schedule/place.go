@@ -94,7 +94,9 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 			if now.Sub(k.AssignedAt) < reportDelay {
 				memory = p.memoryOf(k)
 			}
-			p.add(c, k, memory)
+			if p.add(c, k, memory); c.Helper && k.Kind == state.Segment && m.Ending[k.ID] {
+				c.ending++
+			}
 		}
 	}
 	return p

@@ -57,6 +57,8 @@ type Mesh struct {
 	Local LocalityFunc // nil: data locality is ignored
 	Turns *Usage       // nil: recent usage is ignored
 
+	Ending map[state.TaskID]bool // see [Reports.Ending]
+
 	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs. It may be nil.
 	BuildMask func(needs uint64) uint64
 }

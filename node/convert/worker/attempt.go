@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"malla/blobs"
@@ -39,6 +40,7 @@ type taskRun struct {
 	local  bool          // the input and the outputs are [LocalFiles]
 	lent   bool          // a [Helper] runs the encoder
 
+	freeSlot func()       // see [Loan].Done
 	linked   *linkedFile  // nil unless paths is a link
 	input    *wholeInput  // nil until the task needs it
 	paths    []string     // see [Worker.input]
@@ -209,7 +211,8 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 	if err != nil {
 		return encode.Report{}, err
 	}
-	defer leave()
+	t.freeSlot = sync.OnceFunc(leave)
+	defer t.freeSlot()
 	t.began = time.Now()
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
 	report, err := convert(func(p ffmpeg.Progress) { w.updateStatus(t.attempt, func(r *running) { r.progress = p }) })

@@ -37,6 +37,7 @@ type Loan struct {
 	Attempt int
 	Spans   []media.Span // of the input, which has no other bytes; nil: all. If others are read, the error is [ErrHole]
 	Moved   func()       // tells that the helper is active, although FFmpeg shows no progress
+	Done    func()       // tells that it has delivered its output, so its next task may start during the check
 }
 
 // For returns a Worker for the tasks that are assigned to a helper.
@@ -56,7 +57,7 @@ func (noMetrics) Ended(bool, time.Duration, int64, int64) {}
 
 func (w *Worker) loan(t *taskRun) Loan {
 	moved := func() { w.updateStatus(t.attempt, func(r *running) { r.moved.Add(1) }) }
-	return Loan{Job: t.job.ID, Task: t.task.ID, Attempt: t.number, Spans: t.spans, Moved: moved}
+	return Loan{Job: t.job.ID, Task: t.task.ID, Attempt: t.number, Spans: t.spans, Moved: moved, Done: t.freeSlot}
 }
 
 // lentSegments returns the finished segments of a job that did not come from members.

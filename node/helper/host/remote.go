@@ -192,8 +192,9 @@ func (r remote) take(ctx context.Context, o *order, d delivery, path string) (en
 	return report, errors.Join(err, f.Close())
 }
 
-// check runs the check of an output ahead of this node's own segments, because the helper's slot is idle meanwhile.
+// check runs the check of an output ahead of this node's own segments, because the helper gets few tasks in advance.
 func (r remote) check(ctx context.Context, l worker.Loan, t encode.Task, check func(encode.Task) error) error {
+	l.Done()
 	select {
 	case r.host.checks <- struct{}{}:
 		defer func() { <-r.host.checks }()
