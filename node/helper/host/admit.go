@@ -143,7 +143,7 @@ func (h *Host) welcome(ctx context.Context, s *session, hello wire.Hello) (w wir
 	return w
 }
 
-var releaseName = regexp.MustCompile(`^[\w.+-]{1,64}$`)
+var releaseName = regexp.MustCompile(`^[\w.+()-]{1,64}$`)
 
 // admit returns the record of a helper, which it adds or updates if necessary. proven means that the helper knows the secret.
 func (h *Host) admit(ctx context.Context, s *session, hello wire.Hello, proven bool) (state.Node, error) {
