@@ -13,7 +13,8 @@ import (
 func (m *mesh) largeFilm(n int) {
 	m.t.Helper()
 	sum := blobs.RefOf([]byte("film"))
-	m.do(state.AddMedia{ID: "film", Owner: "ana", Name: "a.mkv", At: now, Content: state.Content{Blob: blobs.Blob{Ref: sum, Size: int64(n) * 100e6, SHA256: sum}}})
+	blob := blobs.Blob{Ref: sum, Size: int64(n) * 100e6, SHA256: sum}
+	m.do(state.AddMedia{ID: "film", Owner: "ana", Name: "a.mkv", At: now, Content: state.Content{Blob: blob}})
 	var tasks []state.NewTask
 	for i := range n {
 		tasks = append(tasks, state.NewTask{ID: state.TaskID(fmt.Sprint("f-", i+1)), Kind: state.Segment, Cost: 60, From: 100 * i, To: 100 * (i + 1)})

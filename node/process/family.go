@@ -19,9 +19,6 @@ type Member struct {
 	reaped      time.Duration // of the children that it has waited for
 }
 
-// PID returns the ID of the process.
-func (m Member) PID() int { return m.pid }
-
 // CPU returns the processor time of the process and of its children that have ended. It is 0 outside Linux.
 func (m Member) CPU() time.Duration { return m.used + m.reaped }
 

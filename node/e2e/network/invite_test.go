@@ -2,10 +2,10 @@ package network_test
 
 import (
 	"bytes"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -27,10 +27,13 @@ func (m *machine) hide(ports string) *machine {
 
 // holdEncoders stops the machine's encoders of segments, so that it cannot finish a film alone.
 func (m *machine) holdEncoders() {
-	process.PauseAll(slices.DeleteFunc(process.Family(m.proc.PID()), func(p process.Member) bool {
-		args, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.PID()))
-		return !bytes.Contains(args, []byte("libx264"))
-	}))
+	all, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, file := range all {
+		if args, _ := os.ReadFile(file); bytes.Contains(args, []byte("libx264")) && bytes.Contains(args, []byte(m.dir+"/")) {
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file)))
+			process.Pause(pid)
+		}
+	}
 }
 
 func TestNetworkLendsALaptopWithTwoCommands(t *testing.T) {
