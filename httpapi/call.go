@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/julienschmidt/httprouter"
 
@@ -38,6 +39,9 @@ type call struct {
 
 // run authenticates and authorizes the caller, then runs the handler.
 func (c *call) run(rt endpoint.Route) error {
+	if auth.IsThroughLent(c.r.Context()) && opensAccounts(rt) {
+		return state.Errorf(state.Denied, "a convert-only node does not pass this on: use the address of a node that stores files")
+	}
 	unsure := c.identify(rt.Right)
 	if err := auth.Authorize(c.caller, rt.Right); err != nil {
 		return cmp.Or(unsure, err)
@@ -66,6 +70,12 @@ func (c *call) run(rt endpoint.Route) error {
 		}
 	}
 	return c.bodyError(rt.Handle(c))
+}
+
+// opensAccounts reports whether a route can give an account to somebody who has no password for one.
+func opensAccounts(rt endpoint.Route) bool {
+	return rt.Right == auth.Anyone && strings.HasPrefix(rt.Path, "/auth/") && rt.Path != "/auth/login" &&
+		(rt.Method != http.MethodGet || rt.Path == "/auth/provider/callback")
 }
 
 // identify authenticates the caller. Invalid credentials count as none, so public routes still

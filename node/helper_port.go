@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,14 +17,35 @@ import (
 
 	"malla/cluster"
 	"malla/cluster/state"
+	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/problem"
+	"malla/node/helper"
 	"malla/node/helper/wire"
 )
 
+// forwardsForAll reports whether a helper passes on the requests of other machines. A lent computer may be in any network, and
+// must not open the mesh to that unasked.
+func (n *Node) forwardsForAll(cfg helper.Config) bool {
+	_, noSecret := transport.StoredSecret(n.cfg.Data)
+	host, _, _ := net.SplitHostPort(n.identity.HTTP)
+	return cfg.Secret != nil || noSecret == nil || host != "" || n.cfg.given("http", n.cfg.HTTP, Defaults().HTTP)
+}
+
+func onlyFromThisMachine(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if from, _ := netip.ParseAddrPort(r.RemoteAddr); from.Addr().IsLoopback() {
+			next.ServeHTTP(w, r)
+			return
+		}
+		const why = "this convert-only node serves only its own computer: use a node that stores files, or start this one with --http 0.0.0.0:8000"
+		problem.Write(w, api.StatusProblem(http.StatusForbidden, why), rand.Text())
+	})
+}
+
 // helperHandler serves the HTTP port of a helper. The helper answers what is about itself, and its host everything else.
-func (n *Node) helperHandler() http.Handler {
+func (n *Node) helperHandler(forAll bool) http.Handler {
 	answer := func(w http.ResponseWriter, v any) {
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(v)
@@ -32,6 +55,9 @@ func (n *Node) helperHandler() http.Handler {
 	}
 	n.metrics.MustRegister(helperMetrics{n})
 	metrics, forward := promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}), n.helper.Forwarder(unavailable)
+	if !forAll {
+		forward = onlyFromThisMachine(forward)
+	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		trouble := n.Ready()
 		switch path := r.URL.Path; {
@@ -39,6 +65,8 @@ func (n *Node) helperHandler() http.Handler {
 			forward.ServeHTTP(w, r)
 		case path == "/health", path == "/ready" && trouble == nil:
 			answer(w, api.Done{OK: true})
+		case path == "/ready":
+			unavailable(w, r, trouble)
 		case path == "/version" && trouble != nil:
 			answer(w, api.VersionInfo{Version: n.cfg.Version, Node: n.name})
 		case path != "/metrics":

@@ -254,3 +254,11 @@ func unquote(value string) string {
 	}
 	return plain.String()
 }
+
+type lentKey struct{}
+
+// ThroughLent marks the context of a request that has come through the port of a convert-only node which is not trusted.
+func ThroughLent(ctx context.Context) context.Context { return context.WithValue(ctx, lentKey{}, true) }
+
+// IsThroughLent reports whether a context has the mark of [ThroughLent].
+func IsThroughLent(ctx context.Context) bool { return ctx.Value(lentKey{}) != nil }

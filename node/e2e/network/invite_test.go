@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/api"
 	"malla/node/nodetest"
 	"malla/node/nodetest/netns"
 	"malla/node/nodetest/poll"
@@ -69,4 +70,11 @@ func TestNetworkLendsALaptopWithTwoCommands(t *testing.T) {
 	})
 	desktop.lease(60) // the laptop must look for it
 	transcode("second.mkv", func(string) {})
+
+	h.run("-n %s route flush table 7", laptop.space)
+	neighbour := &api.Client{Base: "http://" + laptop.ip + ":8000"}
+	_, err = neighbour.Nodes(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "serves only its own computer") || neighbour.Health(t.Context()) != nil {
+		t.Errorf("a request from another machine: got %v, want only /health answered", err)
+	}
 }

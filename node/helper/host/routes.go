@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/auth"
 	"malla/node/helper/wire"
 	"malla/node/media"
 )
@@ -163,7 +164,11 @@ func (h *Host) forward(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this node helps a single command, which has no web page", http.StatusNotFound)
 		return
 	}
-	r = r.Clone(r.Context())
+	ctx := r.Context()
+	if record, _ := h.cfg.State.View().Helper(sessionOf(r).id); !record.KnowsSecret {
+		ctx = auth.ThroughLent(ctx)
+	}
+	r = r.Clone(ctx)
 	r.RemoteAddr, r.TLS = sessionOf(r).from, nil // without a port, it is no address of a proxy
 	if r.Header.Get(wire.ForwardedHeader) == "https" {
 		r.TLS = &tls.ConnectionState{HandshakeComplete: true}
