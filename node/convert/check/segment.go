@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
@@ -62,6 +63,7 @@ func WindowFlaw(p plan.Plan, t plan.Timeline, part media.Segment, got []int64) s
 
 // SegmentStream returns [ffmpeg.ErrBadOutput] unless a segment has only a video of the planned codec and size.
 func SegmentStream(p plan.Plan, made media.Info) error {
+	made.Streams = slices.DeleteFunc(slices.Clone(made.Streams), func(s media.Stream) bool { return s.Type == "data" }) // a timecode
 	if made.Container != media.MOV || len(made.Streams) != 1 {
 		return badOutput("it is not a segment")
 	}

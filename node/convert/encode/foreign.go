@@ -88,7 +88,8 @@ func (a attempt) judgeForeign(c check.Comparison) ([]note.Note, error) {
 	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Code == note.EndsEarly.With().Code }); i >= 0 {
 		return nil, &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: notes[i].Text}
 	}
-	return notes, err
+	// The input may have more channels after its start, which only the encoder has seen.
+	return slices.DeleteFunc(notes, func(n note.Note) bool { return n.Code == note.ChannelsAdded.With().Code }), err
 }
 
 // checkSpots compares a few frames of a whole output with the frames of the input around their times. One of three may

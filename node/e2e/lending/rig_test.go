@@ -81,7 +81,7 @@ func numberedFilm(t *testing.T) ([]byte, []int) {
 	t.Helper()
 	numbered.Do(func() {
 		path := filepath.Join(t.TempDir(), "film.mp4")
-		check(t, testmedia.Numbered(t.Context(), path, 32, "-g", "24", "-preset", "ultrafast"))
+		check(t, testmedia.Numbered(t.Context(), path, 32, "-g", "24", "-preset", "ultrafast", "-timecode", "10:11:12:00"))
 		var err error
 		numbered.frames, err = testmedia.Numbers(t.Context(), path)
 		check(t, err)

@@ -45,7 +45,8 @@ func TestOrderCarriesNoArgumentsForFFmpeg(t *testing.T) {
 
 func TestOrderKeepsTheRequest(t *testing.T) {
 	for _, c := range [][2]string{
-		{"mp4", `{}`}, {"flac", `{}`}, {"webm", `{"video_codec": "av1", "crf": 30, "resolution": "480p"}`}, {"mkv", `{"size_mb": 700, "burn_subtitles": "es"}`},
+		{"mp4", `{}`}, {"flac", `{}`}, {"mp3", `{"size_mb": 3}`}, {"mp4", `{"video_bitrate": "900k"}`},
+		{"webm", `{"video_codec": "av1", "crf": 30, "resolution": "480p"}`}, {"mkv", `{"size_mb": 700, "burn_subtitles": "es"}`},
 	} {
 		want, err := spec.NewRequest(c[0], json.RawMessage(c[1]))
 		if err != nil {
