@@ -82,7 +82,7 @@ func (s *localNode) Fatal() <-chan error { return s.fatal }
 func (s *localNode) fail(err error) {
 	select {
 	case s.fatal <- err:
-		if _, planned := err.(restartError); !planned {
+		if _, planned := err.(restartError); !planned && !(s.cfg.ConvertOnly && errors.Is(err, ErrRemoved)) { // it may go on as a helper
 			s.log.Error("this node cannot continue", "err", err)
 		}
 	default:

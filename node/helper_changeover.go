@@ -8,12 +8,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"malla/blobs/retry"
 	"malla/cluster"
+	"malla/cluster/joincode"
+	"malla/cluster/transport"
 	"malla/node/helper"
 	"malla/node/helper/wire"
+	"malla/node/joining"
 )
 
 // changeOverPatience is how long a convert-only member that was taken out of the log looks for a host.
@@ -57,13 +61,55 @@ func (n *Node) changeOver(ctx context.Context, removed error) error {
 	}
 }
 
+// changeOverByCode is for a member that was off while the mesh made it a helper and got a new secret. Only a code can tell it
+// then that a host is of its mesh.
+func (n *Node) changeOverByCode(code joincode.Code) (*helper.Config, error) {
+	dir := n.cfg.Data
+	other := InvalidSetting(fmt.Errorf("--join: this code is for a convert-only node, but %s holds another node: pass another --data", dir))
+	identity, err := joining.Load(dir)
+	if waiting, changes, unread := readLeftovers(dir); err != nil || unread != nil || !identity.ConvertOnly || len(waiting)+changes > 0 {
+		return nil, other
+	}
+	own, err := os.ReadFile(filepath.Join(dir, "node-id"))
+	key, unread := transport.LoadOrCreateKey(filepath.Join(dir, "node-key"))
+	if err = cmp.Or(err, unread); err != nil {
+		return nil, fmt.Errorf("--data %s: %w", dir, err)
+	}
+	cfg := joinByCode(helper.Membership{}, code)
+	asking, err := helper.New(helper.Config{Key: key, Membership: cfg.Membership, Version: n.cfg.Version, Sockets: n.cfg.Sockets, Logger: n.cfg.Logger})
+	if err != nil {
+		return nil, err
+	}
+	id, m, err := asking.Ask(n.life.ctx)
+	switch {
+	case errors.Is(err, helper.ErrUnknown), err == nil && string(id) != strings.TrimSpace(string(own)):
+		return nil, other
+	case err != nil:
+		return nil, fmt.Errorf("--join: %w", err)
+	}
+	m.HasState = true
+	if err = m.Save(dir); err == nil {
+		cfg.Membership, err = dropState(dir, m)
+	}
+	return cfg, err
+}
+
+// adviseChangeOver tells a convert-only member that finds no mesh about [Node.changeOverByCode].
+func (n *Node) adviseChangeOver(ctx context.Context) error {
+	if n.cfg.ConvertOnly && retry.Sleep(ctx, 20*time.Second) && n.Ready() != nil {
+		n.log.Warn("this convert-only node cannot reach its mesh",
+			"cure", "if the mesh was upgraded and got a new secret meanwhile, pass --join with a code from malla nodes invite --convert-only")
+	}
+	return nil
+}
+
 // dropState deletes what a helper has kept from its time as a member, except for its key, its name and the secret.
 func dropState(dir string, m helper.Membership) (helper.Membership, error) {
 	unlock, err := lockData(dir)
 	if err == nil {
 		err = unlock()
 	}
-	for _, name := range []string{"raft", "blobs", "cache", "uploads", "scratch", "folders", "intros", "jellyfin", "offline-changes", "node-id"} {
+	for _, name := range []string{"raft", "blobs", "cache", "streams", "uploads", "scratch", "folders", "intros", "jellyfin", "offline-changes", "node-id"} {
 		if err == nil {
 			err = os.RemoveAll(filepath.Join(dir, name))
 		}

@@ -49,7 +49,7 @@ func (n *Node) chooseRole() (*helper.Config, error) {
 	case code.ConvertOnly && stores:
 		return nil, InvalidSetting(errors.New("--join: this code is only for convert-only nodes: for a storing node, create one with malla nodes invite"))
 	case code.ConvertOnly && past.Member:
-		return nil, InvalidSetting(fmt.Errorf("--join: this code is for a convert-only node, but %s holds a node that stores files: pass another --data", dir))
+		return n.changeOverByCode(code)
 	case past.Member && wasHelper:
 		return nil, helper.Forget(dir)
 	case past.Member:
@@ -196,7 +196,7 @@ func (n *Node) openHelper(cfg helper.Config) (err error) {
 	if n.helper, err = helper.New(cfg); err != nil {
 		return err
 	}
-	n.server = n.newServer(n.withJellyfinWeb(n.helperHandler()))
+	n.server = n.newServer(n.withJellyfinWeb(n.helperHandler(n.forwardsForAll(cfg))))
 	n.requests, n.endRequests = context.WithCancel(context.Background())
 	n.life.opened("loops", n.life.stopLoops)
 	n.life.opened("goodbye", n.sayGoodbye)

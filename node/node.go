@@ -632,6 +632,7 @@ func (n *Node) Start() error {
 	n.life.run("notes", n.writeback.Run)
 	n.life.run("folders", n.folders.Run)
 	n.life.run("folders copied", n.watchFolders)
+	n.life.run("changeover", n.adviseChangeOver)
 	n.life.run("convert only", func(ctx context.Context) error { return n.whenReady(ctx, n.applyConvertOnly) })
 	n.life.run("worker", func(ctx context.Context) error { return n.whenReady(ctx, n.worker.Run) })
 	if n.previews != nil {

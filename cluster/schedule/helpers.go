@@ -30,9 +30,10 @@ func MayLend(job *state.Job, k *state.Task, v *state.View) bool {
 }
 
 // MayRunOnHost reports whether a task that is not lent may be assigned to a helper all the same, if no member converts.
-// Its host then runs it. That must not take long, because the host may be paused.
+// Its host then runs it. That must not take long, because the host may be paused. A segment that keeps failing on helpers
+// is run too: only a member can find that the film must be converted in one piece.
 func MayRunOnHost(job *state.Job, k *state.Task, v *state.View) bool {
-	encodesFilm := k.Kind == state.Segment || k.Kind == state.FirstPass ||
+	encodesFilm := (k.Kind == state.Segment || k.Kind == state.FirstPass) && len(k.Failures(job.RetriedAt)) < lentFailures ||
 		k.Kind == state.Convert && k.Queue() == state.LongQueue && job.Input.Content.Kind == "video"
 	return mayInvolveHelpers(job, v) && !encodesFilm
 }

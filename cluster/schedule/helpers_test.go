@@ -56,8 +56,8 @@ func TestHelperGetsNeitherLastAttemptsNorAudio(t *testing.T) {
 	if got := m.plannedOn(later, Node{ID: "n2", Slots: 1}, pc); got != "map[n2:2]" {
 		t.Errorf("beside a member: got %s, want both tasks there", got)
 	}
-	if got := written(Plan(m.s.View(), Mesh{Nodes: []Node{pc}}, later)); got != "sound>pc" {
-		t.Errorf("alone: got %s, want only the audio, which its host runs", got)
+	if got := written(Plan(m.s.View(), Mesh{Nodes: []Node{pc}}, later)); got != "sound>pc f-1>pc" {
+		t.Errorf("alone: got %s, want both, which its host runs", got)
 	}
 }
 

@@ -120,6 +120,11 @@ func TestConvertOnlyNodeMayBeSwitchedOff(t *testing.T) {
 func TestConvertOnlyNodeHandsOverItsFilesAndVote(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
+	t.Run("by itself", func(t *testing.T) { handOver(t, false) })
+	t.Run("with a code, after it has missed the change", func(t *testing.T) { handOver(t, true) })
+}
+
+func handOver(t *testing.T, missed bool) {
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairEvery = 1, time.Second })
 		laptop, server := m.Node(0), m.Node(1)
@@ -139,11 +144,20 @@ func TestConvertOnlyNodeHandsOverItsFilesAndVote(t *testing.T) {
 		})
 		id := e2e.StatusOf(server, laptop).ID
 		laptop.Stop()
+		err := os.MkdirAll(filepath.Join(laptop.Data(), "streams", "3"), 0o700)
+		if missed {
+			made, failed := e2e.As(admin, server).CreateJoinCodeFor(t.Context(), api.JoinCodeRequest{ConvertOnly: true})
+			err = errors.Join(err, failed, os.Remove(filepath.Join(laptop.Data(), "convert-only.json")))
+			laptop.Change(func(cfg *node.Config) { cfg.Join = []string{made.Code} })
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
 		laptop.Restart()
 		waitStatus(t, server, laptop, "it only converts", func(s httpapi.NodeStatus) bool {
 			return s.ID == id && s.ConvertOnly && s.Role == "nonvoter" && s.Draining == "" && s.Slots > 0 && s.URL == ""
 		})
-		for _, name := range []string{"raft", "blobs", "cache"} {
+		for _, name := range []string{"raft", "blobs", "cache", "streams"} {
 			if _, err := os.Stat(filepath.Join(laptop.Data(), name)); err == nil {
 				t.Errorf("it has kept its folder %s", name)
 			}
@@ -156,7 +170,7 @@ func TestConvertOnlyNodeHandsOverItsFilesAndVote(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		laptop.Change(func(cfg *node.Config) { cfg.ConvertOnly, cfg.Given = false, []string{"convert-only"} })
+		laptop.Change(func(cfg *node.Config) { cfg.ConvertOnly, cfg.Join, cfg.Given = false, nil, []string{"convert-only"} })
 		laptop.Restart()
 		waitStatus(t, server, laptop, "it stores and votes again", func(s httpapi.NodeStatus) bool { return !s.ConvertOnly && s.Role == "voter" })
 		if nodes := server.Nodes(); len(nodes) != 2 {

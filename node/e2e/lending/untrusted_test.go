@@ -176,6 +176,10 @@ func TestUntrustedNodeReachesOnlyItsOwnAttempt(t *testing.T) {
 			worker.want(http.StatusNotFound, "GET", route)
 			worker.want(http.StatusUnauthorized, "GET", route, wire.ForwardedHeader, "https", "X-Forwarded-For", "127.0.0.1")
 		}
+		account := []byte(`{"username": "stranger", "password": "seven quiet otters paddle"}`)
+		if status, _ := worker.ask("POST", "/auth/signup", account, wire.ForwardedHeader, "http"); status != http.StatusForbidden {
+			t.Errorf("signing up through it: got %d, want 403", status)
+		}
 		for _, route := range []string{"/chunks/" + item.SHA256, "/helpers", "/progress", "/files/" + item.ID, wire.Path} {
 			worker.want(http.StatusNotFound, "GET", route)
 		}
@@ -354,14 +358,6 @@ func TestUntrustedNodeNeitherFailsNorUnsplitsAJob(t *testing.T) {
 				version = board.Version
 			}
 		}()
-		nodetest.Eventually(t, "the job waits for a storing node, and says so", func() error {
-			job, err := admin.Job(t.Context(), id)
-			if !strings.Contains(job.Waiting, "needs a node that stores files") || !strings.Contains(job.Waiting, "node1 is paused") {
-				return fmt.Errorf("%+v, %v", job, err)
-			}
-			return nil
-		})
-		pause(t, admin, false, "node1")
-		awaitFilm(t, admin, id)
+		awaitFilm(t, admin, id) // its paused host makes the third attempts
 	})
 }
