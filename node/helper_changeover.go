@@ -65,7 +65,8 @@ func (n *Node) changeOver(ctx context.Context, removed error) error {
 // then that a host is of its mesh.
 func (n *Node) changeOverByCode(code joincode.Code) (*helper.Config, error) {
 	dir := n.cfg.Data
-	other := InvalidSetting(fmt.Errorf("--join: this code is for a convert-only node, but %s holds another node: pass another --data", dir))
+	other := InvalidSetting(fmt.Errorf("--join: this code is for a convert-only node, but %s has the accounts and file names of a mesh: "+
+		"pass another --data. If that node was removed, delete its directory; if it should only convert, start it with --convert-only", dir))
 	identity, err := joining.Load(dir)
 	if waiting, changes, unread := readLeftovers(dir); err != nil || unread != nil || !identity.ConvertOnly || len(waiting)+changes > 0 {
 		return nil, other

@@ -196,7 +196,7 @@ func (n *Node) openHelper(cfg helper.Config) (err error) {
 	if n.helper, err = helper.New(cfg); err != nil {
 		return err
 	}
-	n.server = n.newServer(n.withJellyfinWeb(n.helperHandler(n.forwardsForAll(cfg))))
+	n.server = n.newServer(n.withJellyfinWeb(n.helperHandler()))
 	n.requests, n.endRequests = context.WithCancel(context.Background())
 	n.life.opened("loops", n.life.stopLoops)
 	n.life.opened("goodbye", n.sayGoodbye)

@@ -17,25 +17,23 @@ import (
 
 	"malla/cluster"
 	"malla/cluster/state"
-	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/problem"
-	"malla/node/helper"
 	"malla/node/helper/wire"
 )
 
 // forwardsForAll reports whether a helper passes on the requests of other machines. A lent computer may be in any network, and
 // must not open the mesh to that unasked.
-func (n *Node) forwardsForAll(cfg helper.Config) bool {
-	_, noSecret := transport.StoredSecret(n.cfg.Data)
+func (n *Node) forwardsForAll() bool {
 	host, _, _ := net.SplitHostPort(n.identity.HTTP)
-	return cfg.Secret != nil || noSecret == nil || host != "" || n.cfg.given("http", n.cfg.HTTP, Defaults().HTTP)
+	return n.helper.KnowsSecret() || host != "" || n.cfg.given("http", n.cfg.HTTP, Defaults().HTTP)
 }
 
-func onlyFromThisMachine(next http.Handler) http.Handler {
+// guardForwarding refuses the requests that a helper must not pass on.
+func (n *Node) guardForwarding(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if from, _ := netip.ParseAddrPort(r.RemoteAddr); from.Addr().IsLoopback() {
+		if from, _ := netip.ParseAddrPort(r.RemoteAddr); from.Addr().IsLoopback() || n.forwardsForAll() {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -45,7 +43,7 @@ func onlyFromThisMachine(next http.Handler) http.Handler {
 }
 
 // helperHandler serves the HTTP port of a helper. The helper answers what is about itself, and its host everything else.
-func (n *Node) helperHandler(forAll bool) http.Handler {
+func (n *Node) helperHandler() http.Handler {
 	answer := func(w http.ResponseWriter, v any) {
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(v)
@@ -54,10 +52,7 @@ func (n *Node) helperHandler(forAll bool) http.Handler {
 		problem.Write(w, problem.Of(state.Errorf(state.NoLeader, "this convert-only node is not ready: %v", err)), rand.Text())
 	}
 	n.metrics.MustRegister(helperMetrics{n})
-	metrics, forward := promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}), n.helper.Forwarder(unavailable)
-	if !forAll {
-		forward = onlyFromThisMachine(forward)
-	}
+	metrics, forward := promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}), n.guardForwarding(n.helper.Forwarder(unavailable))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		trouble := n.Ready()
 		switch path := r.URL.Path; {

@@ -165,6 +165,9 @@ func (h *Helper) Status() Status {
 	return Status{Trouble: h.trouble}
 }
 
+// KnowsSecret reports whether the mesh has last said that this node has its current secret.
+func (h *Helper) KnowsSecret() bool { return len(h.current().Seeds) > 0 }
+
 // Busy returns the number of orders that it is encoding.
 func (h *Helper) Busy() int { return len(h.runs.progress()) }
 
