@@ -78,13 +78,12 @@ type number struct {
 }
 
 // numbers returns the numeric fields in wire order. Every version sends the first eight. New fields
-// must be appended.
-func (l *Load) numbers(tasks, slots *uint64) []number {
+// must be appended. shared has Unjailed in its lowest bit, and above that HelperNews, which is 0 while older versions listen.
+func (l *Load) numbers(tasks, slots, shared *uint64) []number {
 	return []number{
 		{&l.MemoryUsed, mebi}, {&l.MemoryTotal, mebi}, {&l.DiskFree, mebi}, {&l.DiskTotal, mebi}, {&l.NetRx, kibi}, {&l.NetTx, kibi}, {tasks, 1}, {slots, 1},
 		{&l.Encoders, 1}, {&l.Damaged, 1}, {&l.Stored, mebi}, {&l.LeftBytes, mebi}, {&l.Left, 1}, {&l.Rate, mebi},
-		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {&l.Unjailed, 1}, {&l.WaitingUploads, 1}, {&l.RefusedUploads, 1}, {&l.WaitingChanges, 1},
-		{&l.HelperNews, 1},
+		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {shared, 1}, {&l.WaitingUploads, 1}, {&l.RefusedUploads, 1}, {&l.WaitingChanges, 1},
 	}
 }
 
@@ -111,13 +110,14 @@ func (r report) encode() []byte {
 	l := r.load
 	l.Work = l.Work.rounded()
 	tasks, slots := uint64(max(l.Tasks, 0)), uint64(max(l.Slots, 0))
+	shared := l.HelperNews<<1 | min(l.Unjailed, 1)
 	id := rawID(r.id)
 	out := append(make([]byte, 0, 64), reportVersion)
 	out = append(out, id[:]...)
 	out = binary.BigEndian.AppendUint64(out, r.epoch)
 	out = binary.BigEndian.AppendUint32(out, r.seq)
 	out = append(out, byte(math.Round(min(max(l.CPU, 0), 1)*255)), l.flagByte())
-	for _, n := range l.numbers(&tasks, &slots) {
+	for _, n := range l.numbers(&tasks, &slots, &shared) {
 		out = binary.AppendUvarint(out, *n.at/n.unit)
 	}
 	return out
@@ -138,9 +138,9 @@ func decodeReport(in []byte) (report, bool) {
 	for i, flag := range r.load.flags() {
 		*flag = in[30]&(1<<i) != 0
 	}
-	var tasks, slots uint64
+	var tasks, slots, shared uint64
 	in = in[fixed:]
-	for i, n := range r.load.numbers(&tasks, &slots) {
+	for i, n := range r.load.numbers(&tasks, &slots, &shared) {
 		if i >= requiredNumbers && len(in) == 0 {
 			break // sent by an older version
 		}
@@ -153,7 +153,7 @@ func decodeReport(in []byte) (report, bool) {
 	if tasks > math.MaxInt32 || slots > math.MaxInt32 {
 		return report{}, false
 	}
-	r.load.Tasks, r.load.Slots = int(tasks), int(slots)
+	r.load.Tasks, r.load.Slots, r.load.Unjailed, r.load.HelperNews = int(tasks), int(slots), shared&1, shared>>1
 	return r, true
 }
 

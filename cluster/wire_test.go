@@ -56,7 +56,7 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 func TestReportSurvivesTheGossip(t *testing.T) {
 	r := report{id: someID, epoch: 1 << 60, seq: 7, load: Load{
 		CPU: 51.0 / 255, MemoryUsed: 3 << 30, MemoryTotal: 16 << 30, DiskFree: 5 << 40, DiskTotal: 9 << 40,
-		NetRx: 1000 * kibi, NetTx: 7 * kibi, ClockOff: true, LogLow: true, LogHalted: true, Work: Work{Tasks: 3, Slots: 8, Full: true, Broken: true, GivenUp: true, Encoders: 0b1011, Damaged: 3, Emptied: true, Stored: 3 << 40, Left: 1000, LeftBytes: 8000 * mebi, Rate: 60 * mebi, Freeing: 90 * mebi, FreeIn: 240, CertificateEnds: 1 << 30, Unjailed: 1, NoFFmpeg: true, WaitingUploads: 5, RefusedUploads: 2, WaitingChanges: 9, HelperNews: 127},
+		NetRx: 1000 * kibi, NetTx: 7 * kibi, ClockOff: true, LogLow: true, LogHalted: true, Work: Work{Tasks: 3, Slots: 8, Full: true, Broken: true, GivenUp: true, Encoders: 0b1011, Damaged: 3, Emptied: true, Stored: 3 << 40, Left: 1000, LeftBytes: 8000 * mebi, Rate: 60 * mebi, Freeing: 90 * mebi, FreeIn: 240, CertificateEnds: 1 << 30, Unjailed: 1, NoFFmpeg: true, WaitingUploads: 5, RefusedUploads: 2, WaitingChanges: 9},
 	}}
 	data := r.encode()
 	if len(data) > 72 {
@@ -75,7 +75,7 @@ func TestReportSurvivesTheGossip(t *testing.T) {
 	for _, f := range []struct {
 		bytes int
 		to    *uint64
-	}{{1, &old.load.HelperNews}, {1, &old.load.WaitingChanges}, {1, &old.load.RefusedUploads}, {1, &old.load.WaitingUploads}, {1, &old.load.Unjailed}, {5, &old.load.CertificateEnds}, {1, &old.load.FreeIn}, {1, &old.load.Freeing}, {1, &old.load.Rate}, {2, &old.load.Left}, {2, &old.load.LeftBytes}, {4, &old.load.Stored}, {1, &old.load.Damaged}, {1, &old.load.Encoders}} {
+	}{{1, &old.load.WaitingChanges}, {1, &old.load.RefusedUploads}, {1, &old.load.WaitingUploads}, {1, &old.load.Unjailed}, {5, &old.load.CertificateEnds}, {1, &old.load.FreeIn}, {1, &old.load.Freeing}, {1, &old.load.Rate}, {2, &old.load.Left}, {2, &old.load.LeftBytes}, {4, &old.load.Stored}, {1, &old.load.Damaged}, {1, &old.load.Encoders}} {
 		*f.to = 0
 		end -= f.bytes
 		ends[end] = old
@@ -86,12 +86,12 @@ func TestReportSurvivesTheGossip(t *testing.T) {
 			t.Errorf("cut off after %d bytes: %+v, %v", i, got, ok)
 		}
 	}
-	r.load.Encoders = math.MaxUint64
+	r.load.Encoders, r.load.HelperNews = math.MaxUint64, 63
 	data = r.encode()
 	if got, ok := decodeReport(data); !ok || got != r || len(data) > 80 {
 		t.Errorf("with every encoder: %+v, %d bytes, want %+v and length at most 80", got, len(data), r)
 	}
-	if _, ok := decodeReport(data[:len(data)-20]); ok {
+	if _, ok := decodeReport(data[:len(data)-19]); ok {
 		t.Error("read half of the encoders")
 	}
 }

@@ -220,10 +220,10 @@ func (h *Host) announce() {
 	}
 }
 
-// News returns a number that changes when the presences do. It is 0 until a helper has connected, and takes one
-// byte of a gossip message. Call it about once a second.
+// News returns a number that changes when the presences do. It is 0 until a helper has connected, and takes six
+// bits of a gossip message. Call it about once a second.
 func (h *Host) News() uint64 {
-	const loadEvery, values = 5 * time.Second, 127
+	const loadEvery, values = 5 * time.Second, 63
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.urgent || h.loaded && time.Since(h.newsAt) >= loadEvery {
