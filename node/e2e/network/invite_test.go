@@ -3,6 +3,7 @@ package network_test
 import (
 	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -26,13 +27,30 @@ func (m *machine) hide(ports string) *machine {
 	return m
 }
 
-// holdEncoders stops the machine's encoders of segments, so that it cannot finish a film alone.
-func (m *machine) holdEncoders() {
+// encoders returns the processes that encode segments on the machine.
+func (m *machine) encoders() (pids []int) {
 	all, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range all {
 		if args, _ := os.ReadFile(file); bytes.Contains(args, []byte("libx264")) && bytes.Contains(args, []byte(m.dir+"/")) {
 			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file)))
-			process.Pause(pid)
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
+// ownProcessors returns a function that gives new encoders the normal priority. Real machines do not have to give way to all
+// the other tests.
+func (h *house) ownProcessors() func() {
+	seen := map[int]bool{}
+	return func() {
+		for _, m := range h.all {
+			for _, pid := range m.encoders() {
+				if !seen[pid] {
+					seen[pid] = true
+					exec.Command("renice", "0", "-g", strconv.Itoa(pid)).Run() // it may have ended
+				}
+			}
 		}
 	}
 }
@@ -49,27 +67,37 @@ func TestNetworkLendsALaptopWithTwoCommands(t *testing.T) {
 	want, err := testmedia.Numbers(t.Context(), film)
 	h.check(err)
 
-	transcode := func(name string, join func(code string)) {
+	speedUp := h.ownProcessors()
+	transcode := func(t *testing.T, name string, join func(code string)) {
 		result, before := filepath.Join(desktop.dir, name), strings.Count(laptop.log(), "task finished")
 		os.Remove(filepath.Join(desktop.dir, "log"))
 		code := desktop.start("transcode", film, result, "--preset", "veryslow", "--copy", "never", "--invite").says(`malla serve --join (\w+)\n`)[1]
 		join(code)
 		poll.UntilTrue(t, "the laptop finishes a segment", func() bool {
-			desktop.holdEncoders()
+			speedUp()
+			for _, pid := range desktop.encoders() { // so that it cannot finish the film alone
+				process.Pause(pid)
+			}
 			return strings.Count(laptop.log(), "task finished") > before
 		})
 		process.Resume(desktop.proc.PID())
-		poll.UntilTrue(t, "the command ends", desktop.proc.Exited)
+		poll.UntilTrue(t, "the command ends", func() bool {
+			speedUp()
+			return desktop.proc.Exited()
+		})
 		got, err := testmedia.Numbers(t.Context(), result)
 		if err != nil || !slices.Equal(got, want) {
 			t.Fatalf("%s: got %d of %d frames, %v", name, len(got), len(want), err)
 		}
 	}
-	transcode("first.mkv", func(code string) {
+	transcode(t, "first.mkv", func(code string) {
 		laptop.start("serve", "--join", code, "--data", filepath.Join(laptop.dir, "data"), "--reserve", "10MB")
 	})
-	desktop.lease(60) // the laptop must look for it
-	transcode("second.mkv", func(string) {})
+	t.Run("it helps the next command too, at another address", func(t *testing.T) {
+		suite.Long(t)
+		desktop.lease(60)
+		transcode(t, "second.mkv", func(string) {})
+	})
 
 	h.run("-n %s route flush table 7", laptop.space)
 	neighbour := &api.Client{Base: "http://" + laptop.ip + ":8000"}
