@@ -38,7 +38,7 @@ func nodeNearby(env *Env) (url string, runs bool) {
 }
 
 // inviteHelpers prints the command for other computers. code is that of a temporary node, or empty in a mesh. If the mesh
-// gives none, the conversion goes on without.
+// gives no code, the conversion continues anyway.
 func inviteHelpers(env *Env, s *session, code string) {
 	const hours = 24
 	if code == "" {
