@@ -33,9 +33,10 @@ var (
 // A client sends requests to one host, within its rate limit. Its errors never contain the query or
 // the headers, where the key is.
 type client struct {
-	base     string // scheme and host
-	files    string // another scheme and host that redirects may lead to, including subdomains; may be empty
-	interval time.Duration
+	base      string // scheme and host
+	files     string // another scheme and host that redirects may lead to, including subdomains; may be empty
+	interval  time.Duration
+	transport http.RoundTripper // nil: the default
 
 	mu   sync.Mutex // guards the field below
 	next time.Time  // earliest time of the next request
@@ -54,6 +55,7 @@ func (c *client) get(ctx context.Context, r request) ([]byte, error) {
 		return nil, err
 	}
 	data, err := c.send(ctx, r)
+	c.delay(c.interval) // the service counts from the arrival, which a slow connection delays
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err
 	}
@@ -87,7 +89,7 @@ func (c *client) send(ctx context.Context, r request) ([]byte, error) {
 	if r.bearer != "" {
 		req.Header.Set("Authorization", "Bearer "+r.bearer)
 	}
-	res, err := (&http.Client{Timeout: requestTimeout, CheckRedirect: c.checkRedirect}).Do(req)
+	res, err := (&http.Client{Transport: c.transport, Timeout: requestTimeout, CheckRedirect: c.checkRedirect}).Do(req)
 	if err != nil {
 		return nil, err
 	}

@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/http"
 	"sync"
 	"time"
 
@@ -38,8 +39,9 @@ type Services struct {
 	TMDB, TMDBImages string
 	MusicBrainz      string
 	CoverArt         string
-	CoverArtFiles    string        // where CoverArt may redirect to, including subdomains
-	Interval         time.Duration // between two requests to a service; 0: what its terms allow
+	CoverArtFiles    string            // where CoverArt may redirect to, including subdomains
+	Interval         time.Duration     // between two requests to a service; 0: what its terms allow
+	Transport        http.RoundTripper // nil: the default
 }
 
 // Config configures a [Fetcher]. All fields but Services must be set.
@@ -71,13 +73,14 @@ func New(cfg Config) *Fetcher {
 	tmdb, musicBrainz := cmp.Or(s.Interval, 50*time.Millisecond), cmp.Or(s.Interval, 1100*time.Millisecond)
 	return &Fetcher{
 		cfg:         cfg,
-		tmdb:        &client{base: cmp.Or(s.TMDB, "https://api.themoviedb.org"), interval: tmdb},
-		tmdbImages:  &client{base: cmp.Or(s.TMDBImages, "https://image.tmdb.org"), interval: tmdb},
-		musicBrainz: &client{base: cmp.Or(s.MusicBrainz, "https://musicbrainz.org"), interval: musicBrainz},
+		tmdb:        &client{base: cmp.Or(s.TMDB, "https://api.themoviedb.org"), interval: tmdb, transport: s.Transport},
+		tmdbImages:  &client{base: cmp.Or(s.TMDBImages, "https://image.tmdb.org"), interval: tmdb, transport: s.Transport},
+		musicBrainz: &client{base: cmp.Or(s.MusicBrainz, "https://musicbrainz.org"), interval: musicBrainz, transport: s.Transport},
 		coverArt: &client{
-			base:     cmp.Or(s.CoverArt, "https://coverartarchive.org"),
-			files:    cmp.Or(s.CoverArtFiles, "https://archive.org"),
-			interval: musicBrainz,
+			base:      cmp.Or(s.CoverArt, "https://coverartarchive.org"),
+			files:     cmp.Or(s.CoverArtFiles, "https://archive.org"),
+			interval:  musicBrainz,
+			transport: s.Transport,
 		},
 	}
 }
