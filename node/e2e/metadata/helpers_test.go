@@ -23,6 +23,7 @@ import (
 	"malla/node"
 	"malla/node/metadata"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 const key = "0123456789abcdef0123456789abcdef"
@@ -44,7 +45,7 @@ type received struct {
 
 func newMock(t *testing.T) *mock {
 	m := &mock{answers: map[string][]http.HandlerFunc{}}
-	m.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	m.Server = simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name, answer := strings.TrimSpace(r.URL.Path+" "+r.URL.Query().Get("query")), http.NotFound
 		m.mu.Lock()
 		m.requests = append(m.requests, received{name, time.Now(), r})
@@ -106,9 +107,16 @@ type home struct {
 
 func newHome(t *testing.T, nodes int, interval time.Duration) *home {
 	t.Parallel()
+	return startHome(t, nodes, interval)
+}
+
+func startHome(t *testing.T, nodes int, interval time.Duration) *home {
 	h := &home{mock: newMock(t), archive: newMock(t), t: t}
 	h.Mesh = nodetest.New(t, nodes, func(_ int, cfg *node.Config) {
-		cfg.Metadata = metadata.Services{TMDB: h.URL, TMDBImages: h.URL, MusicBrainz: h.URL, CoverArt: h.URL, CoverArtFiles: h.archive.URL, Interval: interval}
+		cfg.Metadata = metadata.Services{
+			TMDB: h.URL, TMDBImages: h.URL, MusicBrainz: h.URL, CoverArt: h.URL, CoverArtFiles: h.archive.URL,
+			Interval: interval, Transport: simnet.Client(t).Transport,
+		}
 	})
 	at := h.Node((h.Leader() + 1) % nodes)
 	h.admin, h.ana = at.Admin(), at.User("ana")
@@ -143,7 +151,7 @@ func (h *home) info(id string) api.Media { return must(h.ana.Info(h.t.Context(),
 func (h *home) get(address string) string {
 	req := must(http.NewRequestWithContext(h.t.Context(), http.MethodGet, h.ana.Base+address, nil))
 	req.Header.Set("Authorization", "Bearer "+h.ana.Token)
-	res := must(http.DefaultClient.Do(req))
+	res := must(simnet.Client(h.t).Do(req))
 	defer res.Body.Close()
 	return string(must(io.ReadAll(res.Body)))
 }

@@ -11,6 +11,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 func TestFilms(t *testing.T) {
@@ -204,10 +205,16 @@ func TestAlbumCovers(t *testing.T) {
 	}
 }
 
-// Only the request that is unanswered when the leader dies is repeated.
+// Only the request that is unanswered when the leader dies is repeated. In real time, a busy machine would cause more
+// elections, and each repeats a lookup.
 func TestFilmIsRequestedOnceAlthoughTheLeaderDies(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, requestFilmsAndKillTheLeader)
+}
+
+func requestFilmsAndKillTheLeader(t *testing.T) {
 	const films = 300
-	h := newHome(t, 3, time.Microsecond)
+	h := startHome(t, 3, time.Microsecond)
 	title := func(i int) string { return fmt.Sprintf("Story %c%c", 'a'+i/26, 'a'+i%26) }
 	h.video("Films/Original") // without a year, so it is not looked up
 	app := must(h.ana.AddApp(t.Context(), api.NewApp{Name: "WebDAV", Files: true}))
@@ -219,7 +226,7 @@ func TestFilmIsRequestedOnceAlthoughTheLeaderDies(t *testing.T) {
 				req := must(http.NewRequestWithContext(t.Context(), "COPY", h.ana.Base+"/dav/Films/Original.mp4", nil))
 				req.SetBasicAuth(app.Username, app.Password)
 				req.Header.Set("Destination", "/dav/Films/"+url.PathEscape(title(i)+" (2000).mp4"))
-				res := must(http.DefaultClient.Do(req))
+				res := must(simnet.Client(t).Do(req))
 				res.Body.Close()
 				equal(t, "copy", res.StatusCode, http.StatusCreated)
 			}
