@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -382,6 +383,7 @@ func (e *joiner) keepRegistered(ctx context.Context) {
 			}
 			if err != nil && ctx.Err() == nil {
 				e.log.Info("could not register this node yet", "err", err)
+				retry.Sleep(ctx, e.cfg.Timing.Join) // a refusal takes log entries, and the attempt itself may have closed changed
 			}
 		}
 		select {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/cluster/state"
 	"malla/node/nodetest/poll"
@@ -57,8 +58,12 @@ func TestReplaceANodeWithANewDisk(t *testing.T) {
 
 		freshID := fresh.id()
 		fresh.kill()
+		before, began := leader.state.Index(), time.Now()
 		m.start(old)
 		poll.Until(t, "the old one is back", func() error {
+			if written := leader.state.Index() - before; written > 10+2*uint64(time.Since(began)/leader.c.cfg.Timing.Join) {
+				t.Fatalf("got %d log entries in %v while it waits for its name, want two for each Timing.Join", written, time.Since(began))
+			}
 			rec, _ := leader.state.View().Node(id)
 			was, _ := leader.state.View().Node(freshID)
 			if rec.Name != old.name || !rec.DrainingAt.IsZero() || !Replaced(was) {
