@@ -356,6 +356,7 @@ func (e *joiner) record() state.RegisterNode {
 // keepRegistered proposes this node's record whenever the committed one differs. A node may restart
 // with new addresses, a new name or a new version.
 func (e *joiner) keepRegistered(ctx context.Context) {
+	noise := rate.Sometimes{First: 1, Interval: 10 * time.Second}
 	for {
 		changed := e.Changed()
 		want := e.record()
@@ -382,7 +383,7 @@ func (e *joiner) keepRegistered(ctx context.Context) {
 				return
 			}
 			if err != nil && ctx.Err() == nil {
-				e.log.Info("could not register this node yet", "err", err)
+				noise.Do(func() { e.log.Info("could not register this node yet", "err", err) })
 				retry.Sleep(ctx, e.cfg.Timing.Join) // a refusal takes log entries, and the attempt itself may have closed changed
 			}
 		}

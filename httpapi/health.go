@@ -6,6 +6,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/accounts"
 	"malla/httpapi/api"
+	"malla/httpapi/auth"
 	"malla/httpapi/problem"
 )
 
@@ -33,7 +34,10 @@ func (c *call) ready() error {
 }
 
 func (c *call) version() error {
-	mode := c.Settings().Signup
+	mode, provider := c.Settings().Signup, accounts.ProviderName(c.Settings().Provider)
+	if auth.IsThroughLent(c.r.Context()) {
+		mode, provider = state.SignupClosed, ""
+	}
 	return c.SendJSON(api.VersionInfo{
 		Version:    c.api.cfg.Version,
 		Node:       c.api.cfg.Mesh.Self().Name,
@@ -41,7 +45,7 @@ func (c *call) version() error {
 		SignupOpen: mode == state.SignupOpen || mode == state.SignupApproval,
 		Signup:     string(mode),
 		SetupNeed:  c.api.setupOpen(c.view),
-		Provider:   accounts.ProviderName(c.Settings().Provider),
+		Provider:   provider,
 	})
 }
 

@@ -164,6 +164,7 @@ func (n *Node) openHelper(cfg helper.Config) (err error) {
 	}
 	saved, _ := helper.Load(dir)
 	n.wasHelper, n.cfg.ConvertOnly = saved.Mesh != nil, true
+	n.cfg.spellOutHTTP()
 	if err := n.recall(); err != nil {
 		return fmt.Errorf("--data %s: %w", dir, err)
 	}

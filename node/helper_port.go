@@ -27,7 +27,14 @@ import (
 // must not open the mesh to that unasked.
 func (n *Node) forwardsForAll() bool {
 	host, _, _ := net.SplitHostPort(n.identity.HTTP)
-	return n.helper.KnowsSecret() || host != "" || n.cfg.given("http", n.cfg.HTTP, Defaults().HTTP)
+	return n.helper.KnowsSecret() || host != "" && host != "localhost" && !net.ParseIP(host).IsLoopback()
+}
+
+// spellOutHTTP turns --http :8000 into 0.0.0.0:8000, so that the remembered address differs from the default.
+func (c *Config) spellOutHTTP() {
+	if host, port, _ := net.SplitHostPort(c.HTTP); host == "" && c.given("http", c.HTTP, Defaults().HTTP) {
+		c.HTTP = net.JoinHostPort("0.0.0.0", port)
+	}
 }
 
 // guardForwarding refuses the requests that a helper must not pass on.
