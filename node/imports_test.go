@@ -82,6 +82,7 @@ var mayImport = map[string][]string{
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
 	"httpapi/cli": {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
+		"node/library/sidecar",                                                                // for the names of subtitle files
 		"node/library", "node/media", "node/filefilter", "cluster/state", "cluster/joincode"}, // media for the audio of earlier results, blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
@@ -127,6 +128,7 @@ var mayImport = map[string][]string{
 		"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"httpapi/api", // for the form of a dry run
+		"node/library/sidecar", // for subtitle files
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/ingest", "blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",

@@ -24,7 +24,7 @@ func MayLend(job *state.Job, k *state.Task, v *state.View) bool {
 	case slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.Reason == ReasonNotLent }):
 		return false
 	case k.Kind == state.Convert:
-		return job.Input.Edited == "" // such tags may come from the names of files
+		return job.Input.Edited == "" && job.Input.Subtitles == nil // such tags may come from the names of files; an order has no subtitle files
 	}
 	return k.Kind == state.Segment || k.Kind == state.FirstPass || k.Kind == state.Sample && k.To > k.From
 }

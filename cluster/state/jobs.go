@@ -61,6 +61,7 @@ type Conversion struct {
 	Key        string
 	Estimate   bool
 	KeepsParts bool
+	Subtitles  []SubtitleFile
 
 	Preset      *Preset         // saved by a user; instead of Purpose
 	Metadata    json.RawMessage // see [Job]
@@ -131,6 +132,15 @@ type Input struct {
 	Content *Content `json:"content"`        // often shared with the item; never nil, never modified
 	Edited  Tags     `json:"edited,omitempty"`
 	Owner   UserID   `json:"owner,omitempty"` // of the item, if it differs from the job's; since [RevokeLevel]
+
+	Subtitles *Content `json:"subtitles,omitempty"` // files that came with the request, as further streams; since [FilmLevel]
+	Written   int64    `json:"written,omitempty"`   // of the item, for the output; since [FilmLevel]
+}
+
+// A SubtitleFile is a file that a [Conversion] adds to its input.
+type SubtitleFile struct {
+	Name string
+	Data []byte
 }
 
 // AsInput returns the item as a job reads it. A temporary job ignores tags that only the library has,
@@ -206,7 +216,11 @@ var jobs = table[Job]{
 		if j.Ended() {
 			return blobRefs{}
 		}
-		return j.Input.Content.referencedBlobs()
+		refs := j.Input.Content.referencedBlobs()
+		if j.Input.Subtitles != nil {
+			refs[2] = j.Input.Subtitles.Blob.Ref
+		}
+		return refs
 	},
 }
 
@@ -245,6 +259,9 @@ type AddJob struct {
 	Home        NodeID `json:"home,omitempty"`
 	KeepsParts  bool   `json:"keeps_parts,omitempty"`
 
+	Subtitles *Content `json:"subtitles,omitempty"` // see [Input]
+	Written   int64    `json:"written,omitempty"`
+
 	// Since [AutomationLevel].
 	Metadata    json.RawMessage `json:"metadata,omitempty"`
 	Idempotency *IdempotencyKey `json:"idempotency,omitempty"`
@@ -256,7 +273,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts {
+	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil || c.Written != 0 {
 		return FilmLevel
 	}
 	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
@@ -314,6 +331,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
 		Home: c.Home, KeepsParts: c.KeepsParts,
 	}
+	j.Input.Subtitles, j.Input.Written = c.Subtitles, c.Written
 	if c.Rule != "" {
 		if err := t.startRuleJob(j, m); err != nil {
 			return "", err
@@ -529,7 +547,7 @@ func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error 
 // addOutput adds a job's output to the owner's library, or to their temporary files.
 func (t *tx) addOutput(j *Job, out Content, id MediaID, at time.Time) (*Media, error) {
 	if !j.Temporary {
-		made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, from: j.ID}.apply(t)
+		made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, Written: j.Input.Written, from: j.ID}.apply(t)
 		return media.Get(t.records, "id", key(made)), err
 	}
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {

@@ -135,9 +135,20 @@ type ConvertRequest struct {
 	Metadata json.RawMessage `json:"metadata,omitempty"` // an object of up to 2048 bytes, which returns in the jobs and their events
 	Repeated bool            `json:"repeated,omitempty"` // fail if the mesh cannot remember the Idempotency-Key yet, instead of ignoring it
 
+	Subtitles []SubtitleFile `json:"subtitles,omitempty"` // text subtitles to add to the video, up to 8 MiB in all; only with input_file
+
 	IdempotencyKey string `json:"-"` // for the header; empty: a random one
 	KeepParts      bool   `json:"-"` // for the query parameter keep_parts, which older nodes ignore
 }
+
+// SubtitleFile is a subtitle file in a ConvertRequest.
+type SubtitleFile struct {
+	Name string `json:"name"` // such as Film.en.forced.srt; it gives the track its language and its flags
+	Data []byte `json:"data"` // the file in Base64
+}
+
+// MaxSubtitleBytes is the most data that the subtitle files of a ConvertRequest may have.
+const MaxSubtitleBytes = 8 << 20
 
 // Output is one result that a ConvertRequest asks for.
 type Output struct {

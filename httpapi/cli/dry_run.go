@@ -101,7 +101,7 @@ func (f *transcodeFile) showPlan(ctx context.Context) error {
 		return err
 	}
 	ask := f.ask
-	ask.InputFile = f.input.ID
+	ask.InputFile, ask.Subtitles = f.input.ID, f.subtitles
 	planned, err := persist(ctx, func() (api.ConversionPlan, error) { return f.session.PlanConversion(ctx, ask) })
 	if err != nil {
 		return err

@@ -27,6 +27,9 @@ type TranscodeCmd struct {
 	Invite      bool   `help:"Print a command with which other computers help to encode."`
 	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
+	SubtitleFile      []string `sep:"none" placeholder:"FILE" help:"Add a text subtitle file as a track. To burn it in, add --burn-subtitles file. Can be repeated."`
+	ExternalSubtitles bool     `help:"Add the subtitle files beside each film, such as Film.en.srt."`
+
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
 
 	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
@@ -87,6 +90,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	}
 	plan.format, plan.extensions = ask.OutputFormat, c.known.Extensions
 	t := newTranscoder(env, s, plan, ask, c)
+	if t.finder, err = newSubtitleFinder(c, plan); err != nil {
+		return err
+	}
 	code := ""
 	if s.Client == nil {
 		node, failed := c.startNode(env)

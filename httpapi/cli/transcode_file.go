@@ -26,6 +26,9 @@ type transcodeFile struct {
 	candidates []api.KnownInput // files of the same size in the mesh
 	replaces   fs.FileInfo      // what is at the destination; nil if nothing
 
+	subtitles []api.SubtitleFile // only while the file is in progress
+	ownRecipe string             // with them
+
 	source digest
 	input  api.KnownInput
 	reused bool // the mesh had the input already
@@ -109,7 +112,7 @@ func (f *transcodeFile) awaitSpace(ctx context.Context) {
 func (f *transcodeFile) request(input string) api.ConvertRequest {
 	ask := f.ask
 	_, ask.Key = f.records.place(f.to)
-	ask.InputFile = input
+	ask.InputFile, ask.Subtitles = input, f.subtitles
 	return ask
 }
 
@@ -204,6 +207,9 @@ func (f *transcodeFile) checkSource(ctx context.Context) error {
 
 // provideInput finds the source in the mesh, or uploads it.
 func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
+	if f.subtitles, f.ownRecipe, err = f.readSubtitles(); err != nil {
+		return err
+	}
 	if f.local != nil {
 		return f.provideLocally(ctx)
 	}
@@ -326,5 +332,5 @@ func (f *transcodeFile) release(ctx context.Context, job api.Job) {
 	if deleting.Wait(); f.local != nil {
 		f.local.Remove(f.localTo)
 	}
-	f.input, f.reused, f.candidates = api.KnownInput{}, false, nil
+	f.input, f.reused, f.candidates, f.subtitles = api.KnownInput{}, false, nil, nil
 }

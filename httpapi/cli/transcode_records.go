@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -21,12 +22,16 @@ type transcodeRecord struct {
 	Source digest `json:"source"`
 	Output digest `json:"output"` // without Changed, which renaming and mounting alter
 
+	Made int64 `json:"made,omitempty"` // Unix nanoseconds; if 0, that is the time of Output
+
 	FullAudio bool `json:"full_audio,omitempty"` // see [transcodeFile.hasFullAudio]
 
 	// From is the [recordedPath] of the source, which need not be UTF-8. It is set only if a folder was
 	// converted: a single result may be a clip or an edit in its own right.
 	From []byte `json:"from,omitempty"`
 }
+
+func (r transcodeRecord) made() int64 { return cmp.Or(r.Made, r.Output.Written) }
 
 // transcodeRecords remembers finished files, so that they are skipped and never mistaken for
 // somebody else's. They are kept next to the config, which leaves the destination clean. Each
@@ -101,7 +106,7 @@ func (r *transcodeRecords) duplicates(ctx context.Context, path string, sources 
 	if original == "" || !sources().has(original) {
 		return false
 	}
-	remade := r.find(original).Output.Written >= record.Output.Written // perhaps from this file
+	remade := r.find(original).made() >= record.made() // perhaps from this file
 	return !remade && record.Output.describes(ctx, path) && record.Source.describes(ctx, original)
 }
 

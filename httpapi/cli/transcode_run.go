@@ -22,7 +22,8 @@ type transcoder struct {
 	session   *session
 	plan      *transcodePlan
 	ask       api.ConvertRequest // without the input
-	recipe    string
+	recipe    string             // without subtitle files
+	finder    *subtitleFinder
 	overwrite bool
 	alone     bool // the node ends with the command
 	dry       bool

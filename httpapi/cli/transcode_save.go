@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
@@ -28,12 +29,16 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 	if err != nil {
 		return false, fmt.Errorf("cannot write %s: %w", f.to, withoutPath(err))
 	}
+	_, recipe, err := f.readSubtitles()
+	if err != nil {
+		return false, err
+	}
 	record := f.records.find(f.to)
 	ours := record.Output.describes(ctx, f.to)
 	switch protected := f.plan.isSource(f.to); {
 	case f.replaces.Mode().Type()&^fs.ModeSymlink != 0:
 		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
-	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
+	case ours && record.Recipe == recipe && record.Source.describes(ctx, f.from):
 		f.outdated = f.isOutdated(record)
 		if f.outdated && protected {
 			return false, fmt.Errorf("%s has surround sound at too low a bit rate, but is among the sources: move or delete it to convert again", f.to)
@@ -153,6 +158,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 	if err := f.checkSource(ctx); err != nil {
 		return err
 	}
+	_ = os.Chtimes(part.Name(), time.Time{}, time.Unix(0, f.source.Written)) // for old clips it is the only date; not every disk can
 	info, err := part.Stat()
 	if err != nil {
 		return err
@@ -172,7 +178,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 			f.source = summed
 		}
 	}
-	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output, FullAudio: f.fullAudio}
+	record := transcodeRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))
 	}

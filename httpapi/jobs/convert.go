@@ -16,9 +16,10 @@ import (
 const (
 	maxBatch       = api.MaxConversions // jobs per request
 	maxOutputs     = 10
-	maxMetadata    = 2048      // bytes
-	maxKey         = 64        // bytes
-	maxConvertJSON = 512 << 10 // maximum size of the request body
+	maxMetadata    = 2048                                   // bytes
+	maxKey         = 64                                     // bytes
+	maxListJSON    = 512 << 10                              // maximum size of a request with a list
+	maxConvertJSON = maxListJSON + api.MaxSubtitleBytes*4/3 // and with subtitle files
 )
 
 // priorities maps API names to priorities.
@@ -123,6 +124,8 @@ func checkFields(ask *api.ConvertRequest) error {
 		return state.InvalidField("outputs", "must have 1 to %d entries", maxOutputs)
 	case len(ask.Outputs)*len(ask.InputFiles) > maxBatch:
 		return state.InvalidField("outputs", "would make %d jobs: the limit is %d per request", len(ask.Outputs)*len(ask.InputFiles), maxBatch)
+	case len(ask.Subtitles) > 0 && len(ask.InputFiles) > 1:
+		return state.InvalidField("subtitles", "work with one file: send a request for each file")
 	case ask.Key != "" && len(ask.Outputs) > 1:
 		return state.InvalidField("key", "works with one output: leave it out")
 	case ask.Key != "" && !ask.Temporary:
@@ -175,6 +178,13 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	}
 	if common.Metadata, err = metadataOf(ask.Metadata); err != nil {
 		return nil, err
+	}
+	size := 0
+	for _, file := range ask.Subtitles {
+		common.Subtitles, size = append(common.Subtitles, state.SubtitleFile(file)), size+len(file.Data)
+	}
+	if size > api.MaxSubtitleBytes {
+		return nil, state.InvalidField("subtitles", "have more than %d MiB: send fewer", api.MaxSubtitleBytes>>20)
 	}
 	outputs, field := ask.Outputs, "preset"
 	if outputs == nil {

@@ -84,7 +84,7 @@ func (c call) deleteTempFile() error {
 // they have. Those in served folders go offline with their node, so only clients that can cope with that get them.
 func (c call) findInputs() error {
 	var ask api.InputSearch
-	if err := c.ReadLongJSON(&ask, maxConvertJSON); err != nil {
+	if err := c.ReadLongJSON(&ask, maxListJSON); err != nil {
 		return err
 	}
 	if len(ask.Sizes) > api.MaxInputSizes {

@@ -76,6 +76,15 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 	if view.Level() >= state.FilmLevel && ask.Temporary {
 		home = p.cfg.Node
 	}
+	var written int64 // for an old clip it is the only date
+	if view.Level() >= state.FilmLevel && !ask.Temporary {
+		written = item.Written
+	}
+	subtitles, release, err := p.storeSubtitles(ctx, d.subtitles)
+	if err != nil {
+		return state.Job{}, 0, err
+	}
+	defer release()
 	made, err := p.cfg.Proposer.Propose(ctx, state.AddJob{
 		ID:          state.JobID(rand.Text()),
 		Owner:       cmp.Or(ask.For, item.Owner),
@@ -102,6 +111,8 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		Rule:        ask.Rule,
 		Home:        home,
 		KeepsParts:  ask.KeepsParts && home != "",
+		Subtitles:   subtitles,
+		Written:     written,
 	})
 	if err != nil {
 		return state.Job{}, 0, err

@@ -28,6 +28,8 @@ type draft struct {
 	receiver     int  // slots of the node that receives it, if that is this one
 	soundFollows bool // audio pieces are encoded during the upload
 
+	subtitles subtitleFiles
+
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
 }
@@ -41,7 +43,12 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &draft{plan: plan.New(request, ingest.InfoOf(item.Content)), estimate: ask.Estimate}
+	info, d := ingest.InfoOf(item.Content), &draft{estimate: ask.Estimate}
+	if d.subtitles, err = readSubtitleFiles(item, info, request.Format, ask.Subtitles); err != nil {
+		return nil, err
+	}
+	info.Streams = append(info.Streams, d.subtitles.tracks...)
+	d.plan = plan.New(request, info)
 	return d, d.describe(item)
 }
 
@@ -50,7 +57,7 @@ func (d *draft) describe(item state.Media) error {
 	if err := d.plan.Check(); err != nil {
 		return err
 	}
-	d.recipe, d.needs, d.notes = d.plan.Recipe(), d.plan.NeedBits(), d.plan.Notes()
+	d.recipe, d.needs, d.notes = d.plan.Recipe()+d.subtitles.recipeWord(), d.plan.NeedBits(), d.plan.Notes()
 	if !item.Content.Detailed {
 		d.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
 	}

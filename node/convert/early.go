@@ -11,7 +11,8 @@ var errAwaitsUpload = state.Errorf(state.Conflict, "this conversion needs the wh
 // mayBeginEarly reports whether the segments of a conversion need no more of the input than their own frames.
 func (d *draft) mayBeginEarly() bool {
 	p := d.plan
-	return !d.estimate && p.BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsText() && !p.Windowed(media.Index{})
+	return !d.estimate && p.BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsEmbeddedText() && !p.Windowed(media.Index{}) &&
+		!(p.NeedsScanType() && p.Video.SuggestsFields())
 }
 
 // awaitBytes makes each task wait for the bytes of the upload that it reads.

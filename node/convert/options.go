@@ -8,6 +8,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/ingest"
+	"malla/node/media"
 )
 
 // resolveOptions makes the choices that the user left to malla. They are stored with the job, so
@@ -16,8 +17,14 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	if err := checkLevel(p.cfg.State.View().Level(), d.plan.Request); err != nil {
 		return err
 	}
+	if d.subtitles.tracks != nil && p.cfg.State.View().Level() < state.FilmLevel {
+		return state.InvalidField("subtitles", "need format level %d: finish the upgrade of all nodes first", state.FilmLevel)
+	}
 	asked := d.plan.Options
 	if err := p.findBars(ctx, item, d); err != nil {
+		return ingest.UserError(err)
+	}
+	if err := p.findScanType(ctx, item, d); err != nil {
 		return ingest.UserError(err)
 	}
 	var nodes []uint64
@@ -28,7 +35,11 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	if d.plan.Options == asked {
 		return nil
 	}
-	return ingest.UserError(d.describe(*item))
+	err := d.describe(*item)
+	if asked.Crop == spec.CropAuto {
+		d.notes = append(d.notes, d.plan.BarsNote())
+	}
+	return ingest.UserError(err)
 }
 
 // checkLevel refuses options that some nodes of the mesh may not know.
@@ -49,6 +60,20 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 		cropped, err := p.cfg.Encoder.FindBars(ctx,
 			encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: ffmpeg.Watched}, Request: d.plan.Request})
 		d.plan = d.plan.With(cropped)
+		return err
+	})
+}
+
+// findScanType records whether a video is interlaced or telecined, if samples show that. A job that begins during
+// the upload goes without, and is replaced afterwards if it was wrong.
+func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) error {
+	if !d.plan.NeedsScanType() || d.arriving || p.cfg.Encoder == nil || p.cfg.State.View().Level() < state.FilmLevel {
+		return nil
+	}
+	return p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
+		files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: ffmpeg.Watched}
+		found, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
+		d.plan = d.plan.With(found)
 		return err
 	})
 }

@@ -31,13 +31,15 @@ var DemuxerList = func() string {
 	return strings.Join(slices.Sorted(maps.Keys(names)), ",")
 }()
 
+const maxPixelsFlag = "-max_pixels"
+
 // guardArgs returns the restrictions that precede every untrusted input of ffmpeg or ffprobe.
 func guardArgs(c media.Container, decoders string) []string {
 	return []string{
 		"-protocol_whitelist", "file",
 		"-format_whitelist", DemuxerList,
 		"-codec_whitelist", decoders,
-		"-max_pixels", strconv.Itoa(media.MaxPixels),
+		maxPixelsFlag, strconv.Itoa(media.MaxPixels),
 		"-max_streams", strconv.Itoa(media.MaxStreams),
 		"-probesize", "10M",
 		"-analyzeduration", "10M",

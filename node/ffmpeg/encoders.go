@@ -41,7 +41,7 @@ func (r *Runner) Encoders() []string {
 		}
 		names = append(names, h.Name)
 	}
-	return append(names, AudioByTrack)
+	return append(names, AudioByTrack, ExactPicture)
 }
 
 // installHint tells users how to get a missing encoder or decoder.
@@ -88,6 +88,9 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		if name == AudioByTrack {
 			return "The available nodes are too old to keep the audio of this file. Upgrade malla on them."
 		}
+		if name == ExactPicture {
+			return "The available nodes are too old to get the picture of this conversion right. Upgrade malla on them."
+		}
 		names = append(names, encoderName(name))
 	}
 	return "No available node has the encoder " + cmp.Or(strings.Join(names, " and "), "for this conversion") +
@@ -102,7 +105,7 @@ var encoderTable = []string{
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
 	Chromaprint, OpenH264, SoftwareH264,
-	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack,
+	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack, ExactPicture,
 }
 
 // Chromaprint is the muxer that makes audio fingerprints. Many builds of FFmpeg lack it. It is listed
@@ -112,8 +115,11 @@ const Chromaprint = "chromaprint"
 // Libass is the pseudo encoder name of the library that draws text subtitles. Some builds lack it.
 const Libass = "libass"
 
-// AudioByTrack is a pseudo encoder that all nodes of format level 10 have.
-const AudioByTrack = "audio=by-track"
+// Pseudo encoders that all nodes of format level 10 have.
+const (
+	AudioByTrack = "audio=by-track"
+	ExactPicture = "picture=exact"
+)
 
 // The encoders that need special treatment here.
 const (

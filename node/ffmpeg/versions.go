@@ -3,8 +3,11 @@ package ffmpeg
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+
+	"malla/node/media"
 )
 
 const (
@@ -43,6 +46,7 @@ const (
 type dialect struct {
 	useVsync bool // -vsync
 	useDemux bool // demux
+	crops    bool // it applies the crop in a container, unless it is told not to
 }
 
 // dialectOf detects the dialect by trying the newest names on a dummy frame and reading ffmpeg's
@@ -63,10 +67,22 @@ func dialectOf(ctx context.Context, t Tools) (dialect, error) {
 	return dialect{useVsync: old, useDemux: !old && !strings.Contains(res.stderr, "demux")}, nil
 }
 
+var formatVersion = regexp.MustCompile(`(?m)^libavformat +(\d+)\. *(\d+)`)
+
+// appliesCrops reports whether the output of -version is that of FFmpeg 7.1 or later. All nodes must see the same frames,
+// so malla crops them itself.
+func appliesCrops(version string) bool {
+	m := formatVersion.FindStringSubmatch(version)
+	return m != nil && 1000*media.Text(m[1]).Number()+media.Text(m[2]).Number() >= 61_007
+}
+
 // lavfiArgs returns the first arguments for an ffmpeg that reads no file and logs only errors.
 func lavfiArgs() []string {
-	return []string{"-nostdin", "-hide_banner", "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", "lavfi"}
+	return append([]string{"-nostdin", "-hide_banner", "-v", "error"}, LavfiGuardArgs...)
 }
+
+// LavfiGuardArgs restrict an input that FFmpeg generates itself.
+var LavfiGuardArgs = []string{"-protocol_whitelist", "file", "-format_whitelist", "lavfi"}
 
 // translate translates args into the dialect.
 func (d dialect) translate(args []string) []string {
@@ -74,6 +90,11 @@ func (d dialect) translate(args []string) []string {
 	for _, flag := range []string{MovieScaleFlag, UserDataFlag} {
 		if at := slices.Index(args, flag); at >= 0 && d.useVsync {
 			args = slices.Delete(args, at, at+2)
+		}
+	}
+	for i := len(args) - 1; i >= 0 && d.crops; i-- {
+		if args[i] == maxPixelsFlag { // every input has it
+			args = slices.Insert(args, i, "-apply_cropping", "codec")
 		}
 	}
 	for i, arg := range args {

@@ -11,12 +11,10 @@ import (
 // WithFramesAt calls use with a file that has at least those bytes of the item that it takes to decode a frame at
 // each of the times, in seconds.
 func (l *Importer) WithFramesAt(ctx context.Context, item *state.Media, times []float64, use func(path string) error) error {
-	if l.cfg.FFmpeg == nil {
-		return errNoFFmpeg
-	}
-	spans := []media.Span{{To: item.Content.Blob.Size}}
-	if x, err := l.indexOf(ctx, item); err == nil && x.Unfit == "" && len(x.Pictures) > 0 {
-		spans = nil
+	around := func(x media.Index) (spans []media.Span) {
+		if x.Unfit != "" || x.Loose {
+			return nil
+		}
 		for _, at := range times {
 			const early = 250_000 // microseconds; FFmpeg seeks a little before the time
 			frame := func(us int64) int {
@@ -24,13 +22,33 @@ func (l *Importer) WithFramesAt(ctx context.Context, item *state.Media, times []
 			}
 			spans = append(spans, x.Needs(media.Segment{From: frame(int64(at*1e6) - early), To: frame(int64(at*1e6)) + 1})...)
 		}
+		return spans
+	}
+	return l.WithFrames(ctx, item, around, func(path string, _ media.Index) error { return use(path) })
+}
+
+// WithFrames calls use with a file that has the bytes of a video which needs lists, and with the index for its segments.
+// The file is complete if needs returns nil, or if the index has no frames.
+func (l *Importer) WithFrames(ctx context.Context, item *state.Media, needs func(media.Index) []media.Span, use func(string, media.Index) error) error {
+	if l.cfg.FFmpeg == nil {
+		return errNoFFmpeg
+	}
+	var spans []media.Span
+	x, err := l.SegmentIndex(ctx, item)
+	if err != nil || !x.CanSplit() || len(x.Pictures) == 0 {
+		x = media.Index{}
+	} else {
+		spans = needs(x)
+	}
+	if spans == nil {
+		spans = []media.Span{{To: item.Content.Blob.Size}}
 	}
 	in, err := l.open(ctx, item.Content.Blob)
 	if err != nil {
 		return err
 	}
 	defer in.drop()
-	for _, span := range spans { // they may overlap
+	for _, span := range media.JoinSpans(spans, item.Content.Blob.Size) {
 		if err := in.fill(span); err != nil {
 			return err
 		}
@@ -40,5 +58,5 @@ func (l *Importer) WithFramesAt(ctx context.Context, item *state.Media, times []
 		return err
 	}
 	defer leave()
-	return use(in.Name())
+	return use(in.Name(), x)
 }

@@ -102,6 +102,13 @@ func (l *Importer) storeIndex(ctx context.Context, x media.Index) (blobs.Blob, s
 	return blob, id, nil
 }
 
+// StoreSmall stores data that a record is about to reference. Call release afterwards.
+func (l *Importer) StoreSmall(ctx context.Context, data []byte) (_ blobs.Blob, release func(), err error) {
+	id := rand.Text()
+	blob, err := l.cfg.Intake.Write(ctx, id, bytes.NewReader(data), int64(len(data)))
+	return blob, func() { l.forget(id) }, err
+}
+
 // forget releases an upload id, whether or not a record references its blob.
 func (l *Importer) forget(id string) {
 	if id == "" {

@@ -19,9 +19,6 @@ type Subtitle struct {
 // file follows it.
 const SidecarPart = "x-"
 
-// subtitleFolders are the usual names of subfolders with subtitles.
-var subtitleFolders = []string{"subs", "subtitles", "sub", "vobsubs"}
-
 // maxSidecarScan limits how many files of a folder are examined for one item. Some folders have
 // thousands.
 const maxSidecarScan = 200
@@ -74,7 +71,7 @@ func subtitlesBeside(v *state.View, film *state.Media) (all []Subtitle) {
 	}
 	take(film.Folder, false)
 	for f := range v.FoldersIn(film.Owner, film.Folder) {
-		if !slices.Contains(subtitleFolders, strings.ToLower(f.Name)) {
+		if !slices.Contains(sidecar.SubtitleFolders, strings.ToLower(f.Name)) {
 			continue
 		}
 		take(f.ID, isOnlyItem(v, film))

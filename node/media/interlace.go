@@ -11,8 +11,11 @@ var tvHeights = []int{480, 486, 576, 1080}
 
 // MayBeInterlaced reports whether the video may be interlaced.
 func (s Stream) MayBeInterlaced() bool {
-	return s.Interlaced || oftenInterlaced[s.Codec] && slices.Contains(tvHeights, s.Height)
+	return s.Interlaced || oftenInterlaced[s.Codec] && s.HasTVHeight()
 }
+
+// HasTVHeight reports whether the frames have as many lines as a TV format that can be interlaced.
+func (s Stream) HasTVHeight() bool { return slices.Contains(tvHeights, s.Height) }
 
 // The frames that the deinterlacer must see before and after a frame to treat it exactly as in the
 // uncut video.

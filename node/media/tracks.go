@@ -83,3 +83,12 @@ func (i Info) NeedsStream() bool {
 		return (s.Unused != "" || s.Cover) && (s.Width > 0 && s.Index < film.Index || s.Type == "audio" && s.Index < sound.Index)
 	})
 }
+
+// FirstFileTrack is the index of the first track that stands for a subtitle file beside the video. No real stream has it.
+const FirstFileTrack = 100
+
+// IsFile reports whether s stands for a subtitle file.
+func (s Stream) IsFile() bool { return s.Index >= FirstFileTrack && s.Index < CaptionTrack.Index }
+
+// IsOwnText reports whether s is a subtitle track that FFmpeg cannot read from the video, so malla hands it the text.
+func (s Stream) IsOwnText() bool { return s.IsFile() || s.MatroskaWebVTT }

@@ -23,11 +23,14 @@ type Traits struct {
 	HDR10Plus      bool       `json:"hdr10_plus,omitempty"`
 	ClosedCaptions bool       `json:"closed_captions,omitempty"` // CEA-608 inside the video packets
 
+	Crop [4]int `json:"crop,omitzero"` // pixels that the container hides at the top, bottom, left and right, before rotation
+
 	// Audio.
 
 	// Subtitles.
 	Forced          bool `json:"forced,omitempty"`           // shown even if subtitles are off, such as for foreign dialogue
 	HearingImpaired bool `json:"hearing_impaired,omitempty"` // also describes sounds (SDH)
+	MatroskaWebVTT  bool `json:"matroska_webvtt,omitempty"`  // WebVTT as mkvmerge stores it, which FFmpeg cannot read
 }
 
 // Encode returns the stored form of t, which is empty for the zero value.

@@ -55,3 +55,24 @@ type VideoHeader struct {
 	SDR     bool // light levels are removed
 	Encoded bool // the Dolby Vision configuration is removed
 }
+
+// SetCrop records the pixels that the container hides at the top, bottom, left and right. It ignores a crop that
+// leaves almost nothing.
+func (s *Stream) SetCrop(margins [4]int) {
+	const least = 16
+	if slices.Min(margins[:]) >= 0 && s.Height-margins[0]-margins[1] >= least && s.Width-margins[2]-margins[3] >= least {
+		s.Crop = margins
+	}
+}
+
+// ShownCrop returns [Traits.Crop] for the sides of the video as it is shown.
+func (s Stream) ShownCrop() [4]int {
+	m := s.Crop
+	if s.Mirrored {
+		m[0], m[1] = m[1], m[0]
+	}
+	for range s.Rotation / 90 {
+		m = [4]int{m[2], m[3], m[1], m[0]}
+	}
+	return m
+}

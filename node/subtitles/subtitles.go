@@ -21,6 +21,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/media/charset"
+	"malla/node/media/matroska"
 	"malla/node/media/subtitle"
 )
 
@@ -43,12 +44,51 @@ type Source struct {
 	Info    media.Info
 	Tracks  []media.Stream
 	Urgency ffmpeg.Urgency
+
+	Paths []string // of the files whose concatenation is the video
+	Texts []string // of the subtitle files in Info
+}
+
+// OwnText returns a track that FFmpeg cannot read from the video, in its [Format].
+func (v Source) OwnText(ctx context.Context, track media.Stream) (string, error) {
+	if n := track.Index - media.FirstFileTrack; track.IsFile() {
+		if n >= len(v.Texts) {
+			return "", errors.New("a subtitle file is missing")
+		}
+		return v.Texts[n], nil
+	}
+	f, err := ffmpeg.OpenMultiFile(ctx, v.Paths)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	blocks, err := matroska.WebVTTCues(f, f.Size, track.Index, maxCaptions)
+	var cues []Cue
+	start := time.Duration(v.Info.StartTime() * float64(time.Second))
+	for _, c := range blocks {
+		text := strings.Join(strings.FieldsFunc(strings.ReplaceAll(c.Text, "-->", "--&gt;"), func(r rune) bool { return r == '\n' || r == '\r' }), "\n")
+		cues = append(cues, Cue{max(0, c.From-start), max(0, c.To-start), text, c.Place})
+	}
+	return "WEBVTT\n" + WebVTT(FillEndTimes(cues)), err
 }
 
 // Read reads the whole file without decoding video or audio, and returns the tracks by index.
 // Further channels of closed captions have the indexes after that of [media.CaptionTrack].
 func Read(ctx context.Context, r *ffmpeg.Runner, v Source) (_ map[int][]subtitle.Cue, err error) {
 	defer r.FailOnPanic(&err)
+	all := map[int][]subtitle.Cue{}
+	for _, s := range v.Tracks {
+		if s.IsOwnText() {
+			text, err := v.OwnText(ctx, s)
+			if err != nil {
+				return nil, fmt.Errorf("read subtitles: %w", err)
+			}
+			all[s.Index] = parseSubtitles(text, Format(s))
+		}
+	}
+	if v.Tracks = slices.DeleteFunc(slices.Clone(v.Tracks), media.Stream.IsOwnText); len(v.Tracks) == 0 {
+		return all, nil
+	}
 	limits, closed := r.ReadLimits(v.Info.Size, v.Urgency), &subtitle.CaptionReader{}
 	limits.FileBytes, limits.OpenFiles = maxCaptions, ffmpeg.MaxInputFiles+ffmpeg.MaxOpenFiles
 	_, failed := r.Exec(ctx, ffmpeg.Command{Args: captionArgs(v), Dir: v.Dir, Paths: v.Names, Stdout: parserInput{r, closed}, Limits: limits})
@@ -56,7 +96,6 @@ func Read(ctx context.Context, r *ffmpeg.Runner, v Source) (_ map[int][]subtitle
 		(!ok || told.Transient() || told.Kind == ffmpeg.TimeLimit || told.Kind == ffmpeg.BadOutput) {
 		return nil, failed // a retry may read all of them
 	}
-	all := map[int][]subtitle.Cue{}
 	for _, s := range v.Tracks {
 		if s == media.CaptionTrack {
 			for n, channel := range closed.Channels() {

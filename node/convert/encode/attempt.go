@@ -12,6 +12,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/tonemap"
 	"malla/node/media"
+	"malla/node/media/subtitle"
 )
 
 // An attempt is one try at a task: its plan, and all that FFmpeg's arguments depend on besides. It is passed
@@ -58,6 +59,9 @@ func (e *Encoder) begin(t Task) (_ attempt, err error) {
 func (a attempt) planned() attempt {
 	a.plan = plan.Revised(a.Request, a.read.withCover(a.Info), a.Findings)
 	a.tracks, a.Bitmaps, a.part = a.plan.Tracks, a.plan.Video.Burned.Codec, plan.Part{}
+	if script, _ := a.burnFiles(); script != nil {
+		a.plan.Video.StretchesText = a.plan.Video.IsStoredShape(subtitle.ASSFrame(script))
+	}
 	if a.bare {
 		a.tracks = a.tracks.Without("subtitle", "attachment", "cover")
 	}

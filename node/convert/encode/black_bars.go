@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 )
@@ -20,12 +21,10 @@ func (e *Encoder) FindBars(ctx context.Context, t Task) (spec.Request, error) {
 	film, _ := a.Info.Video()
 	w, h := film.Size()
 	w, h = w&^1, h&^1
-	common := spec.Margins{h, h, w, w}
-	if film.Projection != "" || film.Stereo != "" { // players rely on the layout of the frame
-		common = spec.Margins{}
-	}
+	var samples []plan.Bars
 	for _, at := range a.plan.BarSamples() {
-		if common == (spec.Margins{}) {
+		// Players of 3D and 360° video rely on the layout of the frame.
+		if film.Projection != "" || film.Stereo != "" || len(samples) > 0 && samples[len(samples)-1].Black == (spec.Margins{}) {
 			break
 		}
 		frame, err := e.greyFrame(ctx, a, at)
@@ -33,12 +32,10 @@ func (e *Encoder) FindBars(ctx context.Context, t Task) (spec.Request, error) {
 			return t.Request, err
 		}
 		if len(frame) == w*h {
-			for side, n := range barsOf(frame, w, h) {
-				common[side] = min(common[side], n)
-			}
+			samples = append(samples, plan.BarsOf(frame, w, h))
 		}
 	}
-	return a.plan.WithBars(common), nil
+	return a.plan.WithBars(plan.CommonBars(samples)), nil
 }
 
 // greyFrame returns the brightness of a frame near a time, or nothing if the file is damaged there.
@@ -54,23 +51,4 @@ func (e *Encoder) greyFrame(ctx context.Context, a attempt, at float64) ([]byte,
 		return nil, err
 	}
 	return out.Bytes(), nil
-}
-
-// barsOf measures the black margins of a grey frame. Those of a black frame are as large as the frame.
-func barsOf(frame []byte, w, h int) spec.Margins {
-	const noise, bright = 6, 64 // the highest mean and the highest pixel of a black line
-	count := func(first, next, lines, step, length int) int {
-		for n := range lines {
-			sum, peak := 0, 0
-			for i := range length {
-				v := int(frame[first+n*next+i*step])
-				sum, peak = sum+v, max(peak, v)
-			}
-			if sum > noise*length || peak > bright {
-				return n &^ 1
-			}
-		}
-		return lines
-	}
-	return spec.Margins{count(0, w, h, 1, w), count((h-1)*w, -w, h, 1, w), count(0, 1, w, w, h), count(w-1, -1, w, w, h)}
 }

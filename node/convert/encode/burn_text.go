@@ -1,11 +1,16 @@
 package encode
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 
 	"golang.org/x/image/font/gofont/gobold"
 	"golang.org/x/image/font/gofont/gobolditalic"
@@ -15,6 +20,9 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/charset"
+	"malla/node/media/subtitle"
+	"malla/node/subtitles"
 )
 
 // fontConfig replaces the system's configuration, which the sandbox hides. malla brings its own
@@ -29,46 +37,88 @@ const fontConfig = `<fontconfig>
 // maxBurnText is the size limit of subtitles with their fonts, in bytes.
 const maxBurnText = 128 << 20
 
-// ReadBurnText returns the text subtitles to burn in and the attached fonts, as a Matroska file. It
-// reads all of the input. Errors are as for [Encoder.Convert].
+// ReadBurnText returns the text subtitles to burn in and the attached fonts, for [Task.BurnText]. It reads all of the
+// input, unless they are in a subtitle file. Errors are as for [Encoder.Convert].
 func (e *Encoder) ReadBurnText(ctx context.Context, t Task) ([]byte, error) {
 	a := newAttempt(t)
-	path := a.Output + ".mks"
-	if err := errors.Join(a.CheckInput(), ffmpeg.CheckPath(path)); err != nil {
+	if err := ffmpeg.CheckPath(a.Output); err != nil {
 		return nil, err
 	}
-	defer os.Remove(path)
-	// FFmpeg cannot open a Matroska file without packets, so a second track makes up for an empty one.
-	filler := path + ".srt"
-	defer os.Remove(filler)
-	if err := os.WriteFile(filler, []byte("1\n00:00:00,000 --> 00:00:00,100\n.\n"), 0o600); err != nil {
+	dir, err := os.MkdirTemp(filepath.Dir(a.Output), "text-")
+	if err != nil {
+		return nil, fmt.Errorf("read subtitles: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	args, fonts, err := e.burnTextArgs(ctx, a, dir)
+	if err != nil {
 		return nil, err
 	}
-	track := a.plan.Video.Burned
-	encoder := "ass"
+	limits := e.runner.ReadLimits(a.Info.Size, a.Urgency)
+	limits.FileBytes = maxBurnText
+	if _, err := e.runner.Exec(ctx, ffmpeg.Command{Args: args, Dir: dir, Paths: append(a.Inputs(), dir), Limits: limits}); err != nil {
+		return nil, err
+	}
+	script, err := os.ReadFile(filepath.Join(dir, plan.BurnFile))
+	if err != nil {
+		return nil, fmt.Errorf("read subtitles: %w", err)
+	}
+	packed := packFile(nil, []byte(subtitle.FitASS(charset.ToUTF8(script, a.plan.Video.Burned.Language), a.plan.Video.CroppedShares())))
+	for _, name := range fonts {
+		font, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one is not written
+			return nil, fmt.Errorf("read a font: %w", err)
+		}
+		if packed = packFile(packed, font); len(packed) > maxBurnText {
+			return nil, &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: fmt.Sprintf("The subtitles and their fonts have more than %d MiB.", maxBurnText>>20)}
+		}
+	}
+	return packed, nil
+}
+
+// burnTextArgs returns the arguments that write the subtitles as ASS into dir, and the names of the fonts that they write.
+func (e *Encoder) burnTextArgs(ctx context.Context, a attempt, dir string) (args, fonts []string, err error) {
+	track, encoder := a.plan.Video.Burned, "ass"
 	if track.Codec == encoder {
 		encoder = "copy"
 	}
-	args := slices.Concat(ffmpeg.QuietArgs("error", 1), []string{"-threads", "1"}, a.GuardArgs(), []string{"-i", a.Source()},
-		ffmpeg.OwnGuardArgs("srt", "srt"), []string{"-i", "file:" + filler, "-map", ffmpeg.StreamSpec(track), "-map", "1:0"})
+	args = append(ffmpeg.QuietArgs("error", 1), "-threads", "1", "-sub_charenc_mode", "ignore")
+	output := []string{"-c:s", encoder, "-map_chapters", "-1", "-f", "ass", "file:" + plan.BurnFile}
+	if track.IsOwnText() {
+		text, err := e.ownText(ctx, a, track)
+		path := filepath.Join(dir, "text")
+		return slices.Concat(args, textInput(path, subtitles.Format(track)), output), nil, cmp.Or(err, os.WriteFile(path, []byte(text), 0o600))
+	}
 	for _, st := range a.Info.Streams {
 		if st.Type == "attachment" && (st.Codec == media.TrueType || st.Codec == media.OpenType) {
-			args = append(args, "-map", ffmpeg.StreamSpec(st))
+			fonts = append(fonts, "font"+strconv.Itoa(st.Index))
+			args = append(args, "-dump_attachment:"+strconv.Itoa(st.Index), "file:"+fonts[len(fonts)-1])
 		}
 	}
-	args = append(args, "-c:s", encoder, "-c:t", "copy", "-map_chapters", "-1", "-f", "matroska", "file:"+path)
-	limits := e.runner.ReadLimits(a.Info.Size, a.Urgency)
-	limits.FileBytes = maxBurnText
-	if _, err := e.runner.Exec(ctx, ffmpeg.Command{Args: args, Paths: append(a.Inputs(), path), Limits: limits}); err != nil {
-		return nil, err
+	return slices.Concat(args, a.GuardArgs(), []string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(track)}, output), fonts, a.CheckInput()
+}
+
+// packFile appends a file, after its length.
+func packFile(packed, file []byte) []byte {
+	return append(binary.BigEndian.AppendUint32(packed, uint32(len(file))), file...)
+}
+
+// burnFiles returns the script and the fonts in a.BurnText.
+func (a attempt) burnFiles() (script []byte, fonts [][]byte) {
+	for rest := a.BurnText; len(rest) >= 4; {
+		n := 4 + min(int(binary.BigEndian.Uint32(rest)), len(rest)-4)
+		fonts, rest = append(fonts, rest[4:n]), rest[n:]
 	}
-	return os.ReadFile(path)
+	if fonts == nil {
+		return nil, nil
+	}
+	return fonts[0], fonts[1:]
 }
 
 // withBurnText fills in a.BurnText if it is needed and missing.
 func (e *Encoder) withBurnText(ctx context.Context, a attempt) (_ attempt, err error) {
 	if a.BurnText == nil && !a.skipVideo && a.plan.Video.BurnsText() {
 		a.BurnText, err = e.ReadBurnText(ctx, a.Task)
+		a = a.planned()
 	}
 	return a, err
 }
@@ -78,16 +128,11 @@ func (a attempt) writeBurnText(dir string) error {
 	if a.BurnText == nil {
 		return nil
 	}
-	err := os.Mkdir(filepath.Join(dir, plan.FontDir), 0o700)
-	for name, data := range map[string][]byte{
-		plan.BurnFile:                 a.BurnText,
-		ffmpeg.FontConfigFile:         []byte(fontConfig),
-		plan.FontDir + "/regular.ttf": goregular.TTF,
-		plan.FontDir + "/italic.ttf":  goitalic.TTF,
-		plan.FontDir + "/bold.ttf":    gobold.TTF,
-		plan.FontDir + "/both.ttf":    gobolditalic.TTF,
-	} {
-		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), data, 0o600))
+	script, fonts := a.burnFiles()
+	err := errors.Join(os.Mkdir(filepath.Join(dir, plan.FontDir), 0o700), os.WriteFile(filepath.Join(dir, plan.BurnFile), script, 0o600),
+		os.WriteFile(filepath.Join(dir, ffmpeg.FontConfigFile), []byte(fontConfig), 0o600))
+	for i, font := range append(fonts, goregular.TTF, goitalic.TTF, gobold.TTF, gobolditalic.TTF) {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, plan.FontDir, strconv.Itoa(i)+".ttf"), font, 0o600))
 	}
 	return err
 }

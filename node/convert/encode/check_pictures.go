@@ -120,8 +120,8 @@ func (c pictureCheck) args(frames []int, source, result string) []string {
 		numbers, times = append(numbers, fmt.Sprintf(`eq(n\,%d)`, n)), append(times, fmt.Sprintf(`eq(pts\,%d)`, last))
 	}
 	a.part.Start = cut.zero - c.index.FileStart
-	a.part.Cut = fmt.Sprintf(`%s%strim=end_pts=%d,select=(%s)*not(lte(pts\,prev_selected_pts)),`,
-		a.indexTicksFilter(c.index), cut.retime, last+1, strings.Join(times, "+"))
+	a.part.Cut = fmt.Sprintf(`%strim=end_pts=%d,select=(%s)*not(lte(pts\,prev_selected_pts)),`,
+		cut.retime, last+1, strings.Join(times, "+"))
 	shrink := thumbnailFilter
 	if c.ignoresRange {
 		shrink = ",setparams=range=tv" + shrink

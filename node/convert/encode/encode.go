@@ -35,6 +35,7 @@ type Task struct {
 
 	Retag    map[string]string // tags to override in the output; an empty value removes the tag
 	BurnText []byte            // from [Encoder.ReadBurnText]; nil: it is read from Input, which must then be complete
+	Texts    []string          // of the subtitle files in Info, in the format of their codecs
 	Trial    bool              // a segment is only measured, so its pictures are not checked
 	Score    bool              // measure the SSIM of the video, even without a target
 	Replaces bool              // the output may replace the input

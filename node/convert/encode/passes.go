@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -9,6 +10,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
+	"malla/node/media"
 )
 
 // passes runs one attempt in one piece: one or more children in sequence, with shared limits.
@@ -79,6 +81,9 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 	}
 	if a.scores() {
 		p.score(ctx, a)
+	}
+	if err := p.encoder.checkFonts(ctx, a, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}, &p.report); err != nil {
+		return err
 	}
 	if a.plan.SizeMB == 0 || a.sample {
 		return nil

@@ -60,6 +60,9 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if err == nil && !a.Trial {
 		err = e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, m.Dir, &report)
 	}
+	if err == nil && !a.Trial {
+		err = e.checkFonts(ctx, a, m.Dir, media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}, &report)
+	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
 		if told.Crashed {
@@ -131,7 +134,7 @@ func cutOf(a attempt, x media.Index, s media.Segment) segmentCut {
 	return segmentCut{
 		zero:   x.Micros(s.From),
 		input:  SegmentSeekArgs(x, s.From, a.plan.Decoded(x, s).From),
-		retime: uniqueTimesFilter(x, s),
+		retime: a.indexTicksFilter(x) + uniqueTimesFilter(x, s),
 		trim:   rangeFilter(x, s),
 		output: []string{ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, x.TimeBase.String(), "-threads",
 			a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
@@ -152,7 +155,7 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args = append(args, cut.input...)
 	args = append(args, a.GuardArgs()...)
 	args = append(args, "-i", a.Source())
-	a.part = plan.Part{Cut: a.indexTicksFilter(x) + cut.retime + cut.trim, Start: cut.zero - x.FileStart}
+	a.part = plan.Part{Cut: cut.retime + cut.trim, Start: cut.zero - x.FileStart}
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
 	args = append(args, a.cameraDataArgs()...)
 	if a.plan.Video.Codec.Name == spec.X264.Name {

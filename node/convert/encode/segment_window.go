@@ -21,10 +21,7 @@ import (
 // windowCut returns how a segment is cut that is a window of time; see [plan.Plan.Windowed].
 func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 	t := a.plan.Timeline(x)
-	c := segmentCut{zero: t.Zero, input: seekArgsFrom(x, t.Zero, a.plan.Decoded(x, s).From)}
-	if a.Info.Container.IsMPEG() {
-		c.input = []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - mpeg.ExtractStart - t.Zero)}
-	}
+	c := segmentCut{zero: t.Zero, input: a.windowInputArgs(x, t.Zero, s)}
 	mode := "passthrough"
 	switch {
 	case a.plan.Video.FPS != 0:
@@ -32,13 +29,14 @@ func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 			c.retime = "trim=start_pts=0,"
 		}
 		c.retime += a.plan.Video.RateFilter() + ","
-		if s.From == t.From && a.plan.Format.Container == media.MOV && len(a.Info.Streams) > 1 && !x.MPEG.FalseJumps {
+		if s.From == t.From && a.plan.Format.Container == media.MOV && len(a.Info.Streams) > 1 && !a.Info.Streams[1].IsFile() &&
+			!x.MPEG.FalseJumps {
 			mode = "cfr" // FFmpeg's choice in this case: it repeats a late first frame from the start
 		}
 	case x.Loose:
-		mode = "vfr" // drops frames that go back in time
+		c.retime, mode = a.indexTicksFilter(x), "vfr" // drops frames that go back in time
 	default:
-		c.retime = uniqueTimesFilter(x, s)
+		c.retime = a.indexTicksFilter(x) + uniqueTimesFilter(x, s)
 	}
 	c.trim = "trim=start_pts=" + strconv.FormatInt(t.Start(s), 10)
 	if s.To < t.To {
@@ -48,6 +46,14 @@ func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 	c.output = []string{ffmpeg.FPSModeFlag, mode, ffmpeg.TimeBaseFlag, t.Base.String(), "-threads", a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
 		"-ss", ffmpeg.TimeText(media.Rescale(t.Start(s), t.Base, media.Microseconds))}
 	return c
+}
+
+// windowInputArgs returns the input options that decode a segment, and shift the time zero to 0. It is in microseconds.
+func (a attempt) windowInputArgs(x media.Index, zero int64, s media.Segment) []string {
+	if a.Info.Container.IsMPEG() { // the input is an extract
+		return []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - mpeg.ExtractStart - zero)}
+	}
+	return seekArgsFrom(x, zero, a.plan.Decoded(x, s).From)
 }
 
 // Files beside the output of a segment.

@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"html"
@@ -13,6 +14,7 @@ import (
 	"malla/node/convert/check"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/media/subtitle"
@@ -25,8 +27,8 @@ import (
 
 // mayNeedRewrite reports whether a track must be read to see if FFmpeg would convert it properly.
 func mayNeedRewrite(s plan.Track, in check.Description) bool {
-	if s.Encoder == "copy" || s.Codec == "mov_text" || s.IsCaptions() {
-		return s.IsCaptions()
+	if s.Encoder == "copy" || s.Codec == "mov_text" || s.IsCaptions() || s.IsOwnText() {
+		return s.IsCaptions() || s.IsOwnText()
 	}
 	t, exact := in.TimesOf(s.Stream)
 	for i := 1; i < len(t.Cues) && s.Encoder == "mov_text"; i++ {
@@ -45,7 +47,8 @@ func (a attempt) subtitleDir() string { return a.Output + ".subtitles" }
 // It drops closed captions that have no text. The notes say if positions or colours are lost.
 func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Description) (attempt, []note.Note, error) {
 	a.subtitleFiles = map[int]string{}
-	source := subtitles.Source{Dir: a.subtitleDir(), Input: append(a.GuardArgs(), "-i", a.Source()), Info: a.Info, Names: a.Inputs(), Urgency: a.Urgency}
+	source := subtitles.Source{Dir: a.subtitleDir(), Input: append(a.GuardArgs(), "-i", a.Source()), Info: a.Info, Names: a.Inputs(), Urgency: a.Urgency,
+		Paths: a.Paths(), Texts: a.Texts}
 	for _, sub := range a.tracks.Subtitles() {
 		if mayNeedRewrite(sub, in) || a.mayOverrun(sub, in) {
 			source.Tracks = append(source.Tracks, sub.Stream)
@@ -63,13 +66,21 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 	}
 	kept, moved, faded := a.tracks.Without("subtitle"), false, false
 	for _, sub := range withCaptionChannels(a.tracks.Subtitles(), tracks) {
+		if copiesFile(sub) {
+			kept, a.subtitleFiles[sub.Index] = append(kept, sub), filepath.Join(source.Dir, subtitles.FileName(sub.Stream))
+			text, err := source.OwnText(ctx, sub.Stream)
+			if err = cmp.Or(err, os.WriteFile(a.subtitleFiles[sub.Index], []byte(text), 0o600)); err != nil {
+				return a, nil, fmt.Errorf("write subtitles: %w", err)
+			}
+			continue
+		}
 		marked, coloured := subtitles.MarkColours(tracks[sub.Index])
 		if sub.Encoder != "mov_text" {
 			marked = tracks[sub.Index]
 		}
 		cues := subtitles.CuesOf(marked)
 		placed := slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return c.Place != "" })
-		differs := sub.IsCaptions() || len(cues) < len(tracks[sub.Index]) ||
+		differs := sub.IsCaptions() || sub.IsOwnText() || len(cues) < len(tracks[sub.Index]) ||
 			slices.ContainsFunc(tracks[sub.Index], func(s subtitle.Cue) bool { return s.Drawn })
 		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return a.overruns(c.From.Seconds(), c.To.Seconds()) })
 		cues = a.cuesInRange(cues, sub)
@@ -158,11 +169,30 @@ func subtitleInputs(a attempt) (args []string) {
 		if sub.Encoder == "webvtt" {
 			format = sub.Encoder
 		}
-		args = append(args, ffmpeg.OwnGuardArgs(media.Container(format), format)...)
+		var options []string
 		if sub.Encoder == "mov_text" {
-			args = append(args, subtitles.ASSTextArgs...)
+			options = subtitles.ASSTextArgs
 		}
-		args = append(args, "-seek_timestamp", "1", "-i", "file:"+file)
+		if copiesFile(sub) {
+			if format = subtitles.Format(sub.Stream); seekArgs(a) != nil {
+				options = []string{"-itsoffset", ffmpeg.Number(-a.plan.From)}
+			}
+		}
+		args = append(args, textInput(file, format, options...)...)
 	}
 	return args
+}
+
+// copiesFile reports whether a subtitle file goes into the output as it is. It is then trimmed like a track of the input.
+func copiesFile(sub plan.Track) bool { return sub.IsFile() && sub.Encoder == spec.CopyCodec }
+
+// textInput returns the arguments that read subtitles which malla has written.
+func textInput(path, format string, options ...string) []string {
+	return slices.Concat(ffmpeg.OwnGuardArgs(media.Container(format), format), options, []string{"-seek_timestamp", "1", "-i", "file:" + path})
+}
+
+// ownText returns the text of a track that FFmpeg cannot read from the input.
+func (e *Encoder) ownText(ctx context.Context, a attempt, track media.Stream) (_ string, err error) {
+	defer e.runner.FailOnPanic(&err)
+	return subtitles.Source{Info: a.Info, Paths: a.Paths(), Texts: a.Texts}.OwnText(ctx, track)
 }

@@ -69,7 +69,7 @@ func boundArgs(a attempt) []string {
 func partArgs(a attempt) []string {
 	var args []string
 	for i, sub := range a.tracks.Subtitles() {
-		if a.subtitleFiles[sub.Index] != "" { // see [attempt.cuesInRange]
+		if a.subtitleFiles[sub.Index] != "" && !copiesFile(sub) { // see [attempt.cuesInRange]
 			continue
 		}
 		var filters []string

@@ -103,6 +103,9 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		report.Copied, report.copiedSounds = a.tracks.Copied(), a.tracks.CopiedSounds()
 		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
 		if err == nil {
+			err = e.evenOutFrames(a, report.Bytes)
+		}
+		if err == nil {
 			err = e.completeTags(a, &report)
 		}
 		if err == nil {

@@ -17,6 +17,7 @@ var (
 	AudioUndecodable     = loss("audio_undecodable", "{count:audio track} left out ({tracks}): malla cannot decode this codec.")
 	AudioOutsideRange    = loss("audio_outside_range", "Audio tracks that end before the selected range were left out.")
 	SubtitlesUnsupported = loss("subtitles_unsupported", "{count:subtitle track} left out ({tracks}): {format} does not support them.")
+	SubtitlesUnreadable  = loss("subtitles_unreadable", "{count:subtitle track} left out ({tracks}): malla cannot read this codec.")
 	TooManySubtitles     = loss("too_many_subtitles", "{count:subtitle track} left out ({tracks}): at most {limit} are kept.")
 	SubtitlesMissing     = loss("subtitles_missing", "{count:subtitle track} left out.")
 	AttachmentsDropped   = loss("attachments_dropped", "{count:attached file} left out.")
@@ -35,6 +36,8 @@ var (
 // Changes to the video.
 var (
 	Deinterlaced        = loss("deinterlaced", "The video was deinterlaced.")
+	MotionReduced       = loss("motion_reduced", "The result has {frames} of the {fields} pictures per second. For the full motion, choose that frame rate.")
+	TelecineUndone      = loss("telecine_undone", "The video was a telecined film. Its original 23.976 pictures per second were restored.")
 	InterlacingUnmarked = loss("interlacing_unmarked",
 		"The video stays interlaced, but this format cannot mark it as such: players may show stripes in moving scenes.")
 	DepthReduced        = loss("depth_reduced", "{from}-bit colour was reduced to {to}-bit.")
@@ -52,6 +55,9 @@ var (
 	ProjectionMissing   = loss("projection_missing", "The 360° projection was left out, so players show a flat picture.")
 	StereoLayoutMissing = loss("stereo_layout_missing", "The stereo 3D layout was left out, so players show both views.")
 	OddSizeCropped      = loss("odd_size_cropped", "The video had an odd width or height, so its last row or column of pixels was cropped.")
+	BarsRemoved         = fact("bars_removed", "Black bars were cropped: {crop} pixels (top:bottom:left:right), which leaves {width}×{height}.")
+	NoBars              = fact("no_bars", "No black bars were found, so nothing was cropped.")
+	CropMissing         = loss("crop_missing", "The original tells players to hide the edges of its picture, but the result does not.")
 	AspectChanged       = loss("aspect_changed", "The aspect ratio changed from {from}:1 to {to}:1.")
 	SSIMUnknown         = loss("ssim_unknown", "The SSIM of the result could not be measured.")
 	SSIMBelowTarget     = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
@@ -77,8 +83,10 @@ var (
 	StylesMissing         = loss("styles_missing", "{track} lost its fonts, effects and exact positions. MKV keeps them.")
 	PositionsMissing      = loss("positions_missing", "Subtitles lost their exact positions. WebM keeps them.")
 	SubtitleColorsMissing = loss("subtitle_colors_missing", "Subtitles lost their colours. MKV and MP4 keep them.")
-	ForcedFlagMissing     = loss("forced_flag_missing", "{track} is no longer marked as forced.")
-	HearingFlagMissing    = loss("hearing_flag_missing", "{track} is no longer marked as being for the hard of hearing.")
+	FontMissing           = loss("font_missing",
+		"Some characters of the subtitles were drawn as boxes, because a node has no font for them. Install one on every node.")
+	ForcedFlagMissing  = loss("forced_flag_missing", "{track} is no longer marked as forced.")
+	HearingFlagMissing = loss("hearing_flag_missing", "{track} is no longer marked as being for the hard of hearing.")
 )
 
 // Metadata that was left out.
@@ -116,6 +124,7 @@ var (
 	EndsEarly       = loss("ends_early", "The output ends at {got} s of {want} s: the file is damaged or incomplete from there.")
 	WrongEnd        = loss("wrong_end", "{track} ends at {got} s instead of {want} s.")
 	AudioUneven     = loss("audio_uneven", "{track} has gaps or overlaps of {seconds} s, so some players lose sync.")
+	SilenceAdded    = loss("silence_added", "{track} has {seconds} s of silence where the original has sound.")
 	ChannelsMissing = loss("channels_missing", "{track} has {got} of {want} channels.")
 	CuesMissing     = loss("cues_missing", "{track} lacks {count} of its {total} entries.")
 )

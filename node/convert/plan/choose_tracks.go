@@ -100,6 +100,8 @@ func subtitleTrack(p Plan, s media.Stream, kept int) Track {
 		return Track{Action: Burn, Reason: becauseAsked}
 	case !spec.InLanguages(s, p.SubtitleLanguages):
 		return droppedTrack(becauseUnwanted)
+	case s.Codec == "":
+		return droppedTrack(becauseUndecodable)
 	case encoder == "":
 		return droppedTrack(becauseUnsupported)
 	case kept >= spec.MaxSubtitles:

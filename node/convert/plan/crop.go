@@ -2,15 +2,36 @@ package plan
 
 import (
 	"fmt"
+	"strconv"
 
+	"malla/node/convert/note"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
+// hidden returns the margins that the input's container hides. A lossless video keeps them.
+func (v Video) hidden() (m spec.Margins) {
+	if !v.Codec.Lossless && !v.copied {
+		for side, n := range v.Source.ShownCrop() {
+			m[side] = n &^ 1
+		}
+	}
+	return m
+}
+
+// margins returns all that is cropped. The user's numbers refer to the picture as it is shown.
+func (v Video) margins() spec.Margins {
+	m, _ := spec.ParseMargins(v.Crop)
+	for side, n := range v.hidden() {
+		m[side] += n
+	}
+	return m
+}
+
 // cropped returns the video with the size that it has after cropping.
 func (v Video) cropped() media.Stream {
-	m, _ := spec.ParseMargins(v.Crop)
+	m := v.margins()
 	rows, columns := m[0]+m[1], m[2]+m[3]
 	if v.Source.Rotation%180 != 0 {
 		rows, columns = columns, rows
@@ -24,7 +45,7 @@ const minCropped = 16
 
 func (v Video) checkCrop() error {
 	film := v.Source
-	if left := v.cropped(); left != film && (min(left.Width, left.Height) < minCropped ||
+	if left := v.cropped(); v.margins() != v.hidden() && (min(left.Width, left.Height) < minCropped ||
 		max(left.Width, left.Height) > ffmpeg.MaxRatio*min(left.Width, left.Height)) {
 		w, h := film.Size()
 		return &spec.OptionError{Field: "options.crop", Reason: fmt.Sprintf("leaves too little of %d×%d pixels; choose smaller numbers", w, h)}
@@ -34,8 +55,8 @@ func (v Video) checkCrop() error {
 
 // cropFilter returns the filter that removes the margins, in proportion if the frame size changes midway.
 func cropFilter(v Video, _ Part) string {
-	m, ok := spec.ParseMargins(v.Crop)
-	if !ok {
+	m := v.margins()
+	if m == (spec.Margins{}) {
 		return ""
 	}
 	w, h := v.Source.Size()
@@ -44,7 +65,7 @@ func cropFilter(v Video, _ Part) string {
 }
 
 func afterCrop(v Video, in Frame) Frame {
-	m, _ := spec.ParseMargins(v.Crop)
+	m := v.margins()
 	return Frame{in.Width - m[2] - m[3], in.Height - m[0] - m[1], in.FPS}
 }
 
@@ -56,6 +77,9 @@ func (v Video) UncroppedChain() string {
 // WithBars returns the request with a crop that removes black bars, if they are plausible.
 func (p Plan) WithBars(bars spec.Margins) spec.Request {
 	whole, r := afterEven(p.Video, p.Video.decoded()), p.Request
+	for side, n := range p.Video.hidden() {
+		bars[side] = max(0, bars[side]-n)
+	}
 	r.Video.Crop = bars.String()
 	// An upright video in a wide frame fills nearly a third. Less than a quarter is a light in the dark.
 	if bars == (spec.Margins{}) || bars[0]+bars[1] > whole.Height*3/4 || bars[2]+bars[3] > whole.Width*3/4 || p.With(r).Video.checkCrop() != nil {
@@ -65,12 +89,21 @@ func (p Plan) WithBars(bars spec.Margins) spec.Request {
 	return r
 }
 
+// BarsNote tells the user what [Plan.WithBars] has chosen for this plan.
+func (p Plan) BarsNote() note.Note {
+	if p.Video.Crop == "" {
+		return note.NoBars.With()
+	}
+	w, h := p.Video.cropped().Size()
+	return note.BarsRemoved.With(p.Video.Crop, strconv.Itoa(w&^1), strconv.Itoa(h&^1))
+}
+
 // BarSamples returns the seconds at which [encode.Encoder.FindBars] looks at the preceding keyframe, or nil
 // if the conversion does not ask for that.
 func (p Plan) BarSamples() (times []float64) {
-	const samples = 12
+	samples := min(max(int(p.Duration()/120), 12), 30)
 	for i := 0; i < samples && p.Video.Crop == spec.CropAuto; i++ {
-		times = append(times, ffmpeg.Micro(p.From+p.Duration()*float64(i+1)/(samples+1)))
+		times = append(times, ffmpeg.Micro(p.From+p.Duration()*float64(i+1)/float64(samples+1)))
 	}
 	return times
 }

@@ -37,6 +37,7 @@ var properties = []property{
 		"video", "Projection Sphere",
 		lost(func(v media.Stream) bool { return v.Projection != "" }, note.ProjectionMissing),
 	},
+	{"video", "Crop", cropNote},
 	{"video", "Stereo", lost(func(v media.Stream) bool { return v.Stereo != "" }, note.StereoLayoutMissing)},
 	{
 		"video", "Mastering",
@@ -116,6 +117,13 @@ func captionsNote(p Plan, pair StreamPair) note.Note {
 		return note.Note{}
 	}
 	return note.CaptionsMissing.With()
+}
+
+func cropNote(p Plan, pair StreamPair) note.Note {
+	if pair.In.Crop == pair.Out.Crop || !p.Video.copied && !p.Video.Codec.Lossless {
+		return note.Note{}
+	}
+	return note.CropMissing.With()
 }
 
 func colorNote(p Plan, pair StreamPair) note.Note {

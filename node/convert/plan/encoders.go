@@ -12,11 +12,25 @@ import (
 
 // NeedBits returns the encoder bits that the tasks need. A node can run them if need&have == need.
 func (p Plan) NeedBits() uint64 {
-	names := p.Encoders()
+	return ffmpeg.EncoderBits(append(p.Encoders(), releaseNeeds(p)...))
+}
+
+// releaseNeeds returns the pseudo encoders that keep a conversion from releases which would make another result.
+func releaseNeeds(p Plan) (names []string) {
 	if needsAudioByTrack(p) {
 		names = append(names, ffmpeg.AudioByTrack)
 	}
-	return ffmpeg.EncoderBits(names)
+	if needsExactPicture(p) {
+		names = append(names, ffmpeg.ExactPicture)
+	}
+	return names
+}
+
+// needsExactPicture reports whether releases below format level 10 would make another picture, or other subtitles, with the same options.
+func needsExactPicture(p Plan) bool {
+	v := p.Video
+	return p.EncodesVideo() && (v.splitsFields() || v.Source.Crop != [4]int{} || v.fitsSubtitles()) ||
+		slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop })
 }
 
 // LeastNeeds lists the encoders without which the file cannot be converted even in one piece.
@@ -36,10 +50,7 @@ func (p Plan) LeastNeeds() []string {
 	if _, ok := p.MainAudio(); ok && !copied.Sound {
 		names = append(names, p.Request.Audio.Codec.Encoder)
 	}
-	if needsAudioByTrack(p) {
-		names = append(names, ffmpeg.AudioByTrack)
-	}
-	return names
+	return append(names, releaseNeeds(p)...)
 }
 
 // LeastNeedBits is like [Plan.NeedBits] for a mesh that lacks some of those encoders. The file

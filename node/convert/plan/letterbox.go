@@ -17,10 +17,14 @@ func letterboxFilter(v Video, _ Part) string {
 	const slack = 1.05 // too small to notice, such as a cropped row
 	in := afterEven(v, v.decoded())
 	shape := float64(max(2, in.Width)) / float64(max(2, in.Height))
+	first := ""
 	if pixel := pixelAspect(v.Source); pixel.Valid() {
 		shape *= pixel.Float()
+		if v.Source.Crop != [4]int{} { // older versions of FFmpeg derive another shape from Matroska's display size
+			first = "setsar=" + pixel.String() + ":max=2000000,"
+		}
 	}
-	return fmt.Sprintf("pad=if(lt(dar\\,%[1]s)\\,2*round(ih*%[2]s/sar/2)\\,iw):if(gt(dar\\,%[3]s)\\,2*round(iw*sar/%[2]s/2)\\,ih):-1:-1:eval=frame",
+	return first + fmt.Sprintf("pad=if(lt(dar\\,%[1]s)\\,2*round(ih*%[2]s/sar/2)\\,iw):if(gt(dar\\,%[3]s)\\,2*round(iw*sar/%[2]s/2)\\,ih):-1:-1:eval=frame",
 		short(shape/slack), short(shape), short(shape*slack))
 }
 

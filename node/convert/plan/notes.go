@@ -24,6 +24,7 @@ func (p Plan) Notes() []note.Note {
 	if p.Format.Kind == media.Video {
 		all = slices.Concat(all, codecNotes(note.ExtraVideo, p.Tracks.dropped("video", becauseOnlyOne)),
 			codecNotes(note.SubtitlesUnsupported, p.Tracks.dropped("subtitle", becauseUnsupported), format),
+			codecNotes(note.SubtitlesUnreadable, p.Tracks.dropped("subtitle", becauseUndecodable)),
 			codecNotes(note.TooManySubtitles, p.Tracks.dropped("subtitle", becauseTooMany), strconv.Itoa(spec.MaxSubtitles)),
 			countNote(note.AttachmentsDropped, p.Tracks.dropped("attachment", becauseUnsupported, becauseTooMany)),
 			countNote(note.DataDropped, p.Tracks.dropped("data", becauseDataTrack)), fieldNotes(p))

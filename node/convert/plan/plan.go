@@ -8,7 +8,6 @@ import (
 	"cmp"
 
 	"malla/node/convert/spec"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -62,7 +61,7 @@ func (p Plan) Check() error {
 	if err := p.Format.Fits(p.Input); err != nil {
 		return err
 	}
-	return cmp.Or(p.Video.checkCrop(), checkBurn(p), checkSVT(p), checkOutputSize(p), p.Feasible())
+	return cmp.Or(p.Video.checkCrop(), p.Video.checkTelecine(), checkBurn(p), checkSVT(p), checkOutputSize(p), p.Feasible())
 }
 
 // Feasible is the part of [Plan.Check] without which FFmpeg cannot run. Attempts check only this, because an
@@ -88,8 +87,8 @@ func (p Plan) Recipe() string {
 	if p.MustCopyAudio() { // otherwise a track with gaps is encoded
 		recipe += " audio_codec=" + spec.CopyCodec
 	}
-	if needsAudioByTrack(p) {
-		recipe += " " + ffmpeg.AudioByTrack
+	for _, name := range releaseNeeds(p) {
+		recipe += " " + name
 	}
 	return recipe
 }

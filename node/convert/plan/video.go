@@ -16,7 +16,10 @@ type Video struct {
 	Out                Frame        // what leaves the filters
 
 	MatrixMayChange bool // the colour matrix of the source may change midway, as in broadcasts
+	StretchesText   bool // see [Video.IsStoredShape]
 	dropsCaptions   bool
+	copied          bool
+	firstFrame      float64 // seconds at which the video's first frame would enter the filters
 }
 
 func planVideo(p Plan) Video {
@@ -24,6 +27,14 @@ func planVideo(p Plan) Video {
 	v.MatrixMayChange, v.dropsCaptions = p.Input.Container.IsMPEG(), p.SubtitleLanguages == spec.NoTracks
 	v.Source, _ = p.Input.Video()
 	v.Burned, _ = burnedTrack(p)
+	p.Video = v
+	v.copied = videoReason(p) == becauseCompatible
+	if v.undoesTelecine() {
+		v.FPS, v.firstFrame = cmp.Or(v.FPS, filmRate), v.Source.Start-p.Input.StartTime()
+		if !p.Input.Container.IsMPEG() {
+			v.firstFrame -= p.From
+		}
+	}
 	v.Out = v.filtered()
 	return v
 }
@@ -75,7 +86,7 @@ func (v Video) TenBit() bool {
 // encoded returns the video with the pixel format, the size and the HDR data that a lossy encoder gives it.
 func (v Video) encoded() media.Stream {
 	out := v.Source
-	out.PixFmt, out.DolbyVision, out.HDR10Plus = "yuv420p", false, false
+	out.PixFmt, out.DolbyVision, out.HDR10Plus, out.Crop = "yuv420p", false, false, [4]int{}
 	if v.TenBit() {
 		out.PixFmt = "yuv420p10le"
 	}

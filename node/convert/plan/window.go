@@ -65,7 +65,7 @@ func streamStart(p Plan, x media.Index) float64 {
 		start = min(start, sound.Start)
 	}
 	for _, sub := range c.Subtitles() {
-		if !sub.IsCaptions() {
+		if !sub.IsCaptions() && !sub.IsFile() {
 			start = min(start, sub.Start)
 		}
 	}
@@ -106,7 +106,7 @@ func (p Plan) Decoded(x media.Index, part media.Segment) media.Segment {
 		key, _ := x.KeyAt(part.From)
 		part.From, part.To = max(0, key.Picture-longLeadIn), min(len(x.Pictures), part.To+longLeadIn)
 	}
-	return x.Around(p.Input, p.Video.withLead(x, part))
+	return x.Around(p.Input, p.Video.withNeighbours(x, p.Video.withLead(x, part)))
 }
 
 // longLeadIn is more frames than usual encoders take to refresh the whole picture.

@@ -60,11 +60,14 @@ func InLanguages(track media.Stream, list string) bool {
 // BurnForced is the value of the option burn_subtitles for the forced track that goes with the audio.
 const BurnForced = "forced"
 
-var burnSyntax = textSyntax{wanted: "a language code such as en, the number of a subtitle track from 1, or forced", parse: func(text string) (string, bool) {
+// BurnFile is the value for the first subtitle file that comes with the request.
+const BurnFile = "file"
+
+var burnSyntax = textSyntax{wanted: "a language code such as en, the number of a subtitle track from 1, forced, or file", parse: func(text string) (string, bool) {
 	if n, err := strconv.Atoi(text); err == nil {
 		return strconv.Itoa(n), n > 0
 	}
-	if text == BurnForced {
+	if text == BurnForced || text == BurnFile {
 		return text, true
 	}
 	return BaseLanguage(text)

@@ -70,6 +70,14 @@ const (
 	DeinterlaceAuto  = "auto"
 	DeinterlaceNever = "never"
 
+	ScanAuto         = "auto"
+	Progressive      = "progressive"
+	Interlaced       = "interlaced" // in the field order that the file states
+	TopFieldFirst    = "tff"
+	BottomFieldFirst = "bff"
+	Mixed            = "mixed" // only some frames are interlaced
+	Telecine         = "telecine"
+
 	HDRConvert = "convert"
 	HDRKeep    = "keep"
 

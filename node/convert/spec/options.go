@@ -43,6 +43,7 @@ type Options struct {
 	Crop              string `json:"crop,omitempty"`
 	Denoise           string `json:"denoise,omitempty"`
 	CameraData        string `json:"camera_data,omitempty"`
+	ScanType          string `json:"scan_type,omitempty"`
 }
 
 // codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
@@ -216,6 +217,18 @@ var optionTable = []optionRow{
 		setting:    func(r *Request) any { return &r.Video.Deinterlace },
 		appliesTo:  lossyVideo,
 		unaffected: both,
+	},
+	{
+		Option: Option{Name: "scan_type", Type: "choice", Default: ScanAuto,
+			Values: []string{ScanAuto, Progressive, Interlaced, TopFieldFirst, BottomFieldFirst, Mixed, Telecine},
+			Label:  "Scan type", Hint: "What the original is; choose it only if malla gets it wrong",
+			Meaning: map[string]string{ScanAuto: "detect", TopFieldFirst: "top field first", BottomFieldFirst: "bottom field first",
+				Mixed: "partly interlaced", Telecine: "film on an NTSC DVD"}},
+		choice:     func(o *Options) any { return &o.ScanType },
+		setting:    func(r *Request) any { return &r.Video.ScanType },
+		appliesTo:  lossyVideo,
+		unaffected: both,
+		level:      10,
 	},
 	{
 		Option: Option{Name: "denoise", Type: "choice", Values: []string{"light", "medium", "strong"},

@@ -52,6 +52,7 @@ type VideoSettings struct {
 	FPS         float64 // 0: unchanged
 	Crop        string  // see [cropSyntax]
 	Deinterlace string
+	ScanType    string // of the input
 	Denoise     string // its strength; empty: off
 	HDR         string // whether to convert HDR to SDR
 }
@@ -172,6 +173,9 @@ func (r Request) FieldAbove(level int) (field string, needs int) {
 		if level < row.level && row.chosen(&r.Options) != "" {
 			return "options." + row.Name, row.level
 		}
+	}
+	if level < 10 && r.BurnSubtitles == BurnFile {
+		return "options.burn_subtitles", 10
 	}
 	if level < 10 && r.MustCopyAudio() {
 		return "options.audio_codec", 10

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -45,6 +46,7 @@ type taskRun struct {
 	input    *wholeInput  // nil until the task needs it
 	paths    []string     // see [Worker.input]
 	spans    []media.Span // of the input that the encoder gets; nil: all
+	texts    []string     // see [Worker.loadTexts]
 	burnText []byte       // see [Worker.loadBurnText]
 }
 
@@ -126,6 +128,9 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 		return nil, false
 	}
 	t := &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text(), room: view.RoomOf(job.Owner)}
+	if files := job.Input.Subtitles; files != nil {
+		t.info.Streams = slices.Concat(t.info.Streams, w.cfg.Recall(*files).Streams)
+	}
 	if u, arriving := view.UploadOf(&job); arriving {
 		t.upload = &u
 	}
@@ -176,6 +181,9 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 		}
 	}
 	w.updateStatus(t.attempt, func(r *running) { r.dir, r.outDir = t.dir, t.outDir })
+	if err := w.loadTexts(ctx, t); err != nil {
+		return taskOutput{}, err
+	}
 	make, known := runners[t.task.Kind]
 	if !known {
 		return taskOutput{}, fmt.Errorf("%w: tasks of kind %s", errTooOld, t.task.Kind)

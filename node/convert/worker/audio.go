@@ -147,7 +147,7 @@ func (w *Worker) writeExtract(ctx context.Context, t *taskRun, path string) erro
 
 // nonVideoInput returns local files with at least all of the input but the video. The tasks of a job share them.
 func (w *Worker) nonVideoInput(ctx context.Context, t *taskRun) (paths []string, err error) {
-	if !t.plan.ReadsExtract() || t.info.Size <= plan.SmallInput || t.plan.Video.BurnsText() && w.inputs.kept(t.job.ID) {
+	if !t.plan.ReadsExtract() || t.info.Size <= plan.SmallInput || t.plan.Video.BurnsEmbeddedText() && w.inputs.kept(t.job.ID) {
 		return w.input(ctx, t)
 	}
 	err = w.withShared(ctx, t, func(in *wholeInput) (err error) {

@@ -17,7 +17,7 @@ func (w *Worker) params(t *taskRun, output string, input ...string) encode.Task 
 	p := encode.Task{
 		Params:  ffmpeg.Params{Output: filepath.Join(cmp.Or(t.outDir, t.dir), output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
 		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), BurnText: t.burnText,
-		Score: t.job.Estimate, Replaces: t.job.Replaces,
+		Texts: t.texts, Score: t.job.Estimate, Replaces: t.job.Replaces,
 	}
 	if len(input) > 0 {
 		p.Input, p.More = input[0], input[1:]

@@ -65,7 +65,7 @@ func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, se
 	blob := t.job.Input.Content.Blob
 	needs := t.plan.SegmentSpans(index, seg)
 	needsAll := blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size})
-	hasAll := needsAll || w.link(t) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID)
+	hasAll := needsAll || w.link(t) || t.plan.Video.BurnsEmbeddedText() || w.inputs.kept(t.job.ID)
 	if t.spans = needs; needsAll || hasAll && !t.lent {
 		t.spans = nil
 	}

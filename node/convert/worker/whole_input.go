@@ -104,10 +104,14 @@ func (w *Worker) input(ctx context.Context, t *taskRun) ([]string, error) {
 	return t.paths, err
 }
 
-// loadBurnText sets t.burnText if the job burns in text subtitles. Finding them means reading the whole input.
-func (w *Worker) loadBurnText(ctx context.Context, t *taskRun) error {
+// loadBurnText sets t.burnText if the job burns in text subtitles. Finding embedded ones means reading the whole input.
+func (w *Worker) loadBurnText(ctx context.Context, t *taskRun) (err error) {
 	if t.burnText != nil || !t.plan.Video.BurnsText() {
 		return nil
+	}
+	if t.plan.Video.Burned.IsFile() {
+		t.burnText, err = w.cfg.FFmpeg.ReadBurnText(ctx, w.params(t, "subtitles"))
+		return err
 	}
 	return w.withInput(ctx, t, func(in *wholeInput) (err error) {
 		if in.burnText == nil {

@@ -29,6 +29,9 @@ var (
 	lyrics    = []string{".lrc", ".txt"}
 )
 
+// SubtitleFolders lists the usual names of subfolders with subtitles, in lower case.
+var SubtitleFolders = []string{"subs", "subtitles", "sub", "vobsubs"}
+
 // TrackOf parses a name such as Film.en.forced.srt and reports whether the file has subtitles for
 // film, such as Film.mkv. Both are base names. If apart is set, the file is in a subtitles folder
 // and may omit the film's name: 2_English.srt.

@@ -90,10 +90,12 @@ func AddMissingTags(f io.ReaderAt, size int64, info *media.Info) {
 	case media.MOV:
 		mp4.AddValues(r, people)
 		mp4.AddTrackNames(r, info)
+		mp4.AddCrop(r, info)
 	case media.WAV, media.DSDIFF: // FFmpeg reads only one of their two kinds of tags, or none
 		riff.AddMissingTags(r, info, people)
 	case media.Matroska, media.WebM:
 		matroska.CorrectTags(r, info)
+		matroska.CorrectTracks(r, info)
 	case media.MP3, media.AAC:
 		id3.AddValues(r, people)
 		behind := ape.Texts(r, tagmap.MaxField)

@@ -50,3 +50,8 @@ func WriteVideoHeader(h media.VideoHeader, f binio.EditableFile, size int64, c m
 	}
 	return nil
 }
+
+// EvenOutFrames corrects an MP4 that FFmpeg has written from rounded timestamps. See [mp4.EvenOutFrames].
+func EvenOutFrames(f binio.EditableFile, size int64, rates []media.Rational) error {
+	return mp4.EvenOutFrames(f, binio.NewReader(f, size), rates)
+}

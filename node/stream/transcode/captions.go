@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -36,7 +37,11 @@ func (t *Transcoder) Captions(ctx context.Context, v ffmpeg.InputFile) (map[int]
 
 func cueSourceOf(v ffmpeg.InputFile) subtitles.Source {
 	guards, source := v.Input(ffmpeg.MediaAndTextDecoders)
-	return subtitles.Source{Dir: v.Dir, Input: append(guards, "-i", source), Info: v.Info, Tracks: v.Info.TextTracks(), Urgency: ffmpeg.Watched}
+	s := subtitles.Source{Dir: v.Dir, Input: append(guards, "-i", source), Info: v.Info, Tracks: v.Info.TextTracks(), Urgency: ffmpeg.Watched}
+	for _, name := range v.Files {
+		s.Paths = append(s.Paths, filepath.Join(v.Dir, name))
+	}
+	return s
 }
 
 // Chapters reads the chapters of the file at the absolute path. The file may be sparse, with only

@@ -1,0 +1,43 @@
+package plan
+
+// combing says how badly two fields fit together. Where something has moved between them, the lines
+// of the frame are light and dark in turn.
+type combing struct {
+	peak int     // the most such pixels in one block
+	sum  float64 // how far all lines are from their neighbours
+}
+
+// Blocks are narrow, so that the edge of a slow object fills one.
+const (
+	combWidth, combHeight = 4, 16
+	visibleCombing        = 28 // pixels of a block
+)
+
+// combingOf measures the frame that has the even lines of top and the odd lines of bottom.
+func combingOf(top, bottom []byte, width int) (c combing) {
+	const noise = 7 // levels of brightness
+	blocks, sum := make([]int, width/combWidth+1), 0
+	line := func(y int) []byte {
+		if y%2 == 0 {
+			return top[y*width:][:width]
+		}
+		return bottom[y*width:][:width]
+	}
+	abs := func(n int) int { return max(n, -n) }
+	for y := 1; y+2 < len(top)/width; y++ {
+		if y%combHeight == 0 {
+			clear(blocks)
+		}
+		above, below, sameField := line(y-1), line(y+1), line(y+2)
+		for x, pixel := range line(y) {
+			up, down := int(pixel)-int(above[x]), int(pixel)-int(below[x])
+			sum += abs(up + down)
+			if apart := min(abs(up), abs(down)); up*down > 0 && apart > noise && abs(up-down) < apart && abs(int(pixel)-int(sameField[x])) < apart {
+				blocks[x/combWidth]++
+				c.peak = max(c.peak, blocks[x/combWidth])
+			}
+		}
+	}
+	c.sum = float64(sum)
+	return c
+}

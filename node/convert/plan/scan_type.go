@@ -1,0 +1,162 @@
+package plan
+
+import (
+	"math"
+	"slices"
+	"sort"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Headers describe only the start of a video, and often wrongly. So samples of all of it decide whether it is
+// progressive, interlaced or telecined.
+
+// ScanFrames is the length of such a sample: three cycles of telecine, and the frame before them.
+const ScanFrames = 16
+
+// SuggestsFields reports whether the headers of the video make interlacing or telecine likely.
+func (v Video) SuggestsFields() bool {
+	return v.Source.MayBeInterlaced() || v.Source.Codec == "mpeg2video"
+}
+
+// NeedsScanType reports whether the conversion should begin with [Plan.ScanSamples].
+func (p Plan) NeedsScanType() bool {
+	v, film := p.Video, p.Video.Source
+	if !p.EncodesVideo() || v.ScanType != spec.ScanAuto {
+		return false
+	}
+	broadcast := (film.Codec == "h264" || film.Codec == "vc1") &&
+		(p.Input.Container.IsMPEG() || p.Input.Container != media.MOV && film.HasTVHeight())
+	tvRate := math.Abs(film.FPS-25) < 0.01 || math.Abs(film.FPS-29.97) < 0.01
+	return film.Interlaced || (v.SuggestsFields() || broadcast) && tvRate || film.Codec == "mpeg2video" && v.mayBeTelecined()
+}
+
+// ScanSamples spreads samples over the part of the video that is converted. x may be zero. Otherwise the samples
+// have frames, and their Start is not set. It is pure.
+func (p Plan) ScanSamples(x media.Index) (samples []Sample) {
+	const most = 16
+	seconds := p.videoSeconds()
+	count := max(1, int(min(math.Ceil(1.5*math.Sqrt(seconds)), most, seconds*media.DefaultFPS/ScanFrames)))
+	t := p.Timeline(x)
+	for i := range count {
+		middle := (float64(i) + 0.5) / float64(count)
+		if len(x.Pictures) == 0 {
+			samples = append(samples, Sample{Start: ffmpeg.Micro(p.From + max(0, middle*seconds-ScanFrames/2.0/media.DefaultFPS))})
+			continue
+		}
+		from := max(t.From, t.From+int(middle*float64(t.To-t.From))-ScanFrames/2)
+		// A nearby keyframe saves decoding the frames before the sample.
+		if key, ok := x.KeyAt(from); ok && key.Picture >= t.From && from-key.Picture < (t.To-t.From)/count/4 {
+			from = key.Picture
+		}
+		if part := (media.Segment{From: from, To: min(len(x.Pictures), from+ScanFrames)}); HasSegment(x, part) {
+			samples = append(samples, Sample{Segment: part})
+		}
+	}
+	return samples
+}
+
+// ScanSpans returns the bytes of the input that [Plan.ScanSamples] need.
+func (p Plan) ScanSpans(x media.Index) (spans []media.Span) {
+	for _, s := range p.ScanSamples(x) {
+		spans = append(spans, p.SegmentSpans(x, s.Segment)...)
+	}
+	return spans
+}
+
+// A Scan is what a sample shows.
+type Scan int
+
+const (
+	scanStill       Scan = iota // it has too little motion to tell
+	scanProgressive             // each frame is a new, whole picture
+	scanShifted                 // the fields of each picture are in two frames
+	scanInterlaced              // each field is a new picture, and their order is unclear
+	scanTopFirst
+	scanBottomFirst
+	scanHardTelecine
+	scanSoftTelecine
+)
+
+// JudgeScan classifies a sample, from the brightness of its frames and their times in seconds. It is pure.
+func JudgeScan(frames [][]byte, width int, times []float64) Scan {
+	if isSoftTelecine(times) {
+		return scanSoftTelecine
+	}
+	var whole, shifted, interlaced int
+	var topFirst, bottomFirst float64
+	for i := 1; i < len(frames); i++ {
+		own := combingOf(frames[i], frames[i], width)
+		top, bottom := combingOf(frames[i], frames[i-1], width), combingOf(frames[i-1], frames[i], width)
+		peaks := []int{own.peak, top.peak, bottom.peak}
+		switch sort.Ints(peaks); {
+		case peaks[1] < visibleCombing:
+		case 3*peaks[0] > peaks[1]: // no two fields fit together
+			interlaced, topFirst, bottomFirst = interlaced+1, topFirst+bottom.sum, bottomFirst+top.sum
+		case peaks[0] == own.peak:
+			whole++
+		default:
+			shifted++
+		}
+	}
+	const clearly = 1.05
+	switch n := len(frames) - 1; {
+	case interlaced >= 3 && interlaced > whole+shifted && topFirst > clearly*bottomFirst:
+		return scanTopFirst
+	case interlaced >= 3 && interlaced > whole+shifted && bottomFirst > clearly*topFirst:
+		return scanBottomFirst
+	case interlaced >= 3 && interlaced > whole+shifted:
+		return scanInterlaced
+	case shifted >= 3 && 2*shifted > n:
+		return scanShifted
+	case shifted >= 3:
+		return scanHardTelecine
+	case whole >= 3 && 2*whole > n:
+		return scanProgressive
+	}
+	return scanStill
+}
+
+// isSoftTelecine reports whether frames last two and three fields of NTSC in turn.
+func isSoftTelecine(times []float64) bool {
+	const field = 1001.0 / 60_000
+	near := func(seconds, fields float64) bool { return math.Abs(seconds/field-fields) < 0.2 }
+	for i := 2; i < len(times); i++ {
+		if step := times[i] - times[i-1]; !near(times[i]-times[i-2], 5) || !near(step, 2) && !near(step, 3) {
+			return false
+		}
+	}
+	return len(times) >= ScanFrames/2
+}
+
+// WithScans returns the request with the scan type that the samples show. If they show no fields, it stays automatic,
+// so a video that is marked as interlaced is still judged frame by frame.
+func (p Plan) WithScans(scans []Scan) spec.Request {
+	count := func(kinds ...Scan) int {
+		return len(slices.DeleteFunc(slices.Clone(scans), func(s Scan) bool { return !slices.Contains(kinds, s) }))
+	}
+	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanInterlaced, scanTopFirst, scanBottomFirst)
+	others, r := count(scanProgressive, scanShifted), p.Request
+	outweighs := 4                             // a logo or the credits may be video
+	if p.Video.FPS != 0 && p.Video.FPS <= 25 { // which loses pictures at that rate anyway
+		outweighs = 1
+	}
+	switch {
+	case film > 0 && film >= outweighs*(video+others) && p.Video.mayBeTelecined():
+		r.Video.ScanType = spec.Telecine
+	case video+count(scanShifted, scanHardTelecine) == 0:
+		return r
+	case film+others > 0 || 2*video < len(scans):
+		r.Video.ScanType = spec.Mixed
+	case count(scanTopFirst) > 0 && count(scanBottomFirst) == 0:
+		r.Video.ScanType = spec.TopFieldFirst
+	case count(scanBottomFirst) > 0 && count(scanTopFirst) == 0:
+		r.Video.ScanType = spec.BottomFieldFirst
+	default:
+		r.Video.ScanType = spec.Interlaced
+	}
+	r.Options.ScanType = r.Video.ScanType
+	return r
+}

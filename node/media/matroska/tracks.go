@@ -1,0 +1,73 @@
+package matroska
+
+import (
+	"slices"
+	"strings"
+
+	"malla/node/media"
+	"malla/node/media/internal/binio"
+)
+
+// Elements of a track that FFmpeg reads only in some versions, or never.
+const (
+	idCodec         = 0x86
+	idEncodings     = 0x6d80
+	idCropBottom    = 0x54aa
+	idCropTop       = 0x54bb
+	idCropLeft      = 0x54cc
+	idCropRight     = 0x54dd
+	idDisplayWidth  = 0x54b0
+	idDisplayHeight = 0x54ba
+)
+
+// trackEntries returns the tracks by FFmpeg's stream indexes, or nil if it may count them differently.
+func trackEntries(r *binio.Reader) (all [][]byte) {
+	const largest = 16 << 20
+	eachPart(r, func(p segmentPart) {
+		if p.id == idTracks && all == nil {
+			for _, e := range elements(r.ReadUpTo(p.at, int(min(p.to-p.at, largest)))) {
+				if e.id == idTrackEntry {
+					all = append(all, e.body)
+				}
+			}
+		}
+	})
+	if slices.ContainsFunc(all, func(entry []byte) bool { return trackTypes[binio.Uint(childOf(entry, idType))] == "" }) {
+		return nil
+	}
+	return all
+}
+
+// CorrectTracks adds the crop of the video, and recognises WebVTT subtitles.
+func CorrectTracks(r *binio.Reader, info *media.Info) {
+	entries := trackEntries(r)
+	for i := range info.Streams {
+		s := &info.Streams[i]
+		if s.Index >= len(entries) {
+			continue
+		}
+		entry := entries[s.Index]
+		switch codec := strings.TrimRight(string(childOf(entry, idCodec)), "\x00"); {
+		case s.IsVideo():
+			addCrop(s, childOf(entry, idVideo))
+		case s.Type == "subtitle" && codec == "S_TEXT/WEBVTT" && childOf(entry, idEncodings) == nil:
+			s.Codec, s.MatroskaWebVTT = "webvtt", true
+		}
+	}
+}
+
+// addCrop reads the crop in a Video element. The display size is that of the cropped picture (RFC 9559, section 15.1).
+func addCrop(film *media.Stream, video []byte) {
+	number := func(id uint64) int { return int(min(binio.Uint(childOf(video, id)), 1<<24)) }
+	film.SetCrop([4]int{number(idCropTop), number(idCropBottom), number(idCropLeft), number(idCropRight)})
+	w, h := film.Width-film.Crop[2]-film.Crop[3], film.Height-film.Crop[0]-film.Crop[1]
+	shownW, shownH := number(idDisplayWidth), number(idDisplayHeight)
+	if film.Crop == [4]int{} || shownW == 0 || shownH == 0 || film.Stereo != "" {
+		return
+	}
+	// mkvmerge leaves the size of the whole frame.
+	if whole := shownH == film.Height && h < film.Height || shownW == film.Width && w < film.Width; whole {
+		w, h = film.Width, film.Height
+	}
+	film.SampleAspect = float64(shownW*h) / float64(shownH*w)
+}
