@@ -56,18 +56,16 @@ func probeArgs(path string, c media.Container) []string {
 }
 
 // measureArgs returns the arguments for an ffmpeg that measures the duration and writes nothing.
-func measureArgs(path string, info media.Info) []string {
-	args := append(GlobalArgs(1), "-threads", "1")
-	args = append(args, DiscontinuityArgs(info)...)
-	args = append(args, guardArgs(info.Container, MediaDecoders)...)
-	args = append(args, "-i", "file:"+path)
+func measureArgs(p Params, decode bool) []string {
+	info := p.Info
+	args := slices.Concat(GlobalArgs(1), []string{"-threads", "1"}, DiscontinuityArgs(info), p.GuardArgs(), []string{"-i", p.Source()})
 	if s, ok := info.Video(); ok {
 		args = append(args, "-map", StreamSpec(s))
 	}
 	if s, ok := info.Audio(); ok {
 		args = append(args, "-map", StreamSpec(s))
 	}
-	if info.Container == media.RM && info.Kind == media.Audio { // its packets may all have the time 0
+	if decode {
 		return append(args, "-sn", "-dn", "-af", "asetpts=N/SR/TB", "-f", "null", "-")
 	}
 	return append(args, "-sn", "-dn", "-c", "copy", "-f", "null", "-")

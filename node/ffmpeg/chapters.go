@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"malla/node/media"
@@ -16,16 +17,16 @@ type Chapter struct {
 	Tags  map[string]string `json:"tags"`
 }
 
-// ProbeChapters reads the chapters of the file at the absolute path. The file may be sparse, with only
-// the spans of its [media.Outline] filled.
-func (r *Runner) ProbeChapters(ctx context.Context, path string, info media.Info) ([]Chapter, error) {
-	if err := CheckPath(path); err != nil {
+// ProbeChapters reads the chapters of the input. It may be sparse, with only the spans of its [media.Outline] filled.
+func (r *Runner) ProbeChapters(ctx context.Context, p Params) ([]Chapter, error) {
+	if err := p.CheckInput(); err != nil {
 		return nil, err
 	}
+	path, info := p.Input, p.Info
 	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(info.Size)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
-		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: chapterArgs(path, info.Container), stdout: out, limits: limits})
+		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: chapterArgs(p), stdout: out, limits: limits})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("chapters: %w", err)
@@ -42,9 +43,10 @@ func (r *Runner) ProbeChapters(ctx context.Context, path string, info media.Info
 	return told.Chapters, nil
 }
 
-func chapterArgs(path string, c media.Container) []string {
+func chapterArgs(p Params) []string {
 	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
-		"-print_format", "json=compact=1", "-show_entries", "chapter=start_time,end_time:chapter_tags=title"}
-	args = append(args, guardArgs(c, probeList)...)
-	return append(args, "-i", "file:"+path)
+		"-print_format", "json=compact=1", "-show_entries", "chapter=start_time,end_time:chapter_tags"}
+	args = append(args, p.GuardArgs()...)
+	args[slices.Index(args, "-codec_whitelist")+1] = probeList
+	return append(args, "-i", p.Source())
 }

@@ -30,9 +30,9 @@ func (p Policy) orDefaults() Policy {
 const (
 	MaxSide       = 8192
 	minSide       = 2
-	MaxRatio      = 20.0 // between the sides
-	maxAspect     = 10.0 // of a pixel
-	maxFPS        = 240.0
+	MaxRatio      = 20.0   // between the sides
+	maxAspect     = 10.0   // of a pixel
+	maxFPS        = 1000.0 // of slow motion
 	minSampleRate = 4000
 	MaxChannels   = 8
 )

@@ -154,8 +154,11 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	if err := r.probeVideo(ctx, path, &info); err != nil {
 		return media.Info{}, false, err
 	}
+	if err := r.measureRate(ctx, path, &info); err != nil {
+		return media.Info{}, false, err
+	}
 	guessed := timedByPackets[container] && strings.Contains(res.stderr, "Estimating duration from bitrate")
-	return info, info.Duration <= 0 || uncounted || unread || guessed || startsLate(info), nil
+	return info, info.Duration <= 0 || uncounted || unread || guessed || startsLate(info) || r.doubtsDuration(info), nil
 }
 
 // markEmptyTracks calls [mediafile.MarkEmptyTracks] on the file at path.
@@ -222,44 +225,6 @@ func sniffFile(path string) (c media.Container, size int64, uncounted bool, err 
 		return "", 0, false, &Error{Kind: Refused, Msg: msgCrowded, exhausting: true}
 	}
 	return c, st.Size(), uncounted || mpeg.ClockRestarts(f, st.Size(), c), nil
-}
-
-// measure finds the duration by reading the whole file without decoding. It is for files without a
-// reliable header: browser recordings, raw MP3 and ADTS. If it runs out of time, ffprobe's estimate
-// stays. It returns only errors of this node or of ctx.
-func (r *Runner) measure(ctx context.Context, path string, info *media.Info) error {
-	info.Estimated, info.Measured = info.Duration > 0, true
-	var last Progress
-	limits := r.ReadLimits(info.Size, Quick)
-	res, err := examine(ctx, path, limits, func() (outcome, error) {
-		last = Progress{}
-		return runChild(ctx, child{
-			path:   r.tools.FFmpeg,
-			launch: r.tools.launch(),
-			args:   measureArgs(path, *info),
-			stdout: &progressReader{report: func(p Progress) { last = p }},
-			limits: limits,
-		})
-	})
-	if err != nil && !errors.Is(err, errWall) {
-		return err
-	}
-	if err != nil || !res.ok || last.OutTime <= 0 {
-		r.log.DebugContext(ctx, "duration cannot be measured", "err", err, "stderr", LogText(res.stderr, path))
-		return nil
-	}
-	film, _ := info.Video()
-	if c := info.Container; (c == media.H264 || c == media.H265) && film.FPS > 0 { // raw streams have no timestamps
-		last.OutTime = float64(last.Frame) / film.FPS
-	}
-	info.SetMeasuredDuration(last.OutTime)
-	for i := range info.Streams {
-		s := &info.Streams[i]
-		if s.Index == film.Index && s.Type == "video" && s.FPS == 0 {
-			s.FPS = float64(last.Frame) / last.OutTime
-		}
-	}
-	return nil
 }
 
 // probeFailure returns the error for an ffprobe that had to be stopped.

@@ -30,7 +30,8 @@ func (r *Runner) skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err 
 			info, ok, err = media.Info{}, false, nil
 		}
 	}()
-	return mediafile.Skim(f, size)
+	info, ok, err = mediafile.Skim(f, size)
+	return info, ok && !r.doubtsDuration(info) && !info.Main().WrongRate, err
 }
 
 // complete calls [mediafile.AddMissingTags] and recovers from panics.

@@ -58,7 +58,7 @@ func (r *Runner) needsReading(path string, info media.Info) (spliced, shorter bo
 		return false, false // a later read will report the error
 	}
 	defer f.Close()
-	return mediafile.LooksSpliced(f, info), matroska.EndsWithSubtitles(f, info)
+	return mediafile.LooksSpliced(f, info), matroska.EndsWithSubtitles(f, info) || mediafile.HasUnknownDuration(f, info)
 }
 
 // describeSpliced corrects the description of a file that looks spliced. It needs as much space as

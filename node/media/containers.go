@@ -45,6 +45,9 @@ const (
 	RM       Container = "rm"   // RealMedia
 	H264     Container = "h264" // raw stream from cameras, without a container
 	H265     Container = "hevc" // likewise
+
+	MPEGVideo Container = "mpegvideo" // MPEG-1 or MPEG-2 video without a container
+	MPEG4     Container = "m4v"       // likewise
 )
 
 // A containerInfo holds the properties of a container.
@@ -93,6 +96,9 @@ var containers = map[Container]containerInfo{
 	RM:       {name: "RealMedia", video: "video/vnd.rn-realvideo", audio: "audio/vnd.rn-realaudio", extensions: "rm rmvb ra"},
 	H264:     {name: "raw H.264", video: "video/h264", audio: "video/h264", extensions: "h264 264", uncounted: true},
 	H265:     {name: "raw H.265", video: "video/h265", audio: "video/h265", extensions: "h265 265 hevc", uncounted: true},
+
+	MPEGVideo: {name: "raw MPEG video", video: "video/mpeg", audio: "video/mpeg", extensions: "m1v m2v mpv", uncounted: true},
+	MPEG4:     {name: "raw MPEG-4 video", video: "video/mp4v-es", audio: "video/mp4v-es", extensions: "m4v", uncounted: true},
 }
 
 // Containers returns every container that malla reads, sorted.
@@ -135,6 +141,9 @@ func (c Container) LacksDuration() bool {
 func (c Container) HasRoughDuration() bool {
 	return containers[c].inexact
 }
+
+// IsRawVideo reports whether c is a video without a container, and so without timestamps.
+func (c Container) IsRawVideo() bool { return c == H264 || c == H265 || c == MPEGVideo || c == MPEG4 }
 
 // IsMPEG reports whether c is a transport or a program stream.
 func (c Container) IsMPEG() bool { return c == MPEGTS || c == MPEGPS }

@@ -63,6 +63,9 @@ var uncuttable = map[Container]string{
 	MXF:    "MXF cannot be cut exactly.",
 	H264:   "Raw H.264 cannot be cut exactly.",
 	H265:   "Raw H.265 cannot be cut exactly.",
+
+	MPEGVideo: "Raw MPEG video cannot be cut exactly.",
+	MPEG4:     "Raw MPEG-4 video cannot be cut exactly.",
 }
 
 // KeyAt returns the last Key at or before a frame. If there is none, the file must be read from the

@@ -76,7 +76,7 @@ func (s Stream) IsAudio() bool {
 
 // RateFits reports whether the sample rate is within the range of real recordings.
 func (s Stream) RateFits() bool {
-	if strings.HasPrefix(s.Codec, "dsd_") {
+	if strings.HasPrefix(s.Codec, "dsd_") || s.Codec == "wavpack" { // which can hold DSD
 		return s.SampleRate <= maxDSDRate
 	}
 	return s.SampleRate <= MaxSampleRate

@@ -15,6 +15,10 @@ type TrackTimes struct {
 	// and overlaps cause it. It is 0 if the codec's frames have no known length.
 	Drift float64
 
+	// Lace is the length of a Matroska block whose audio frames have no times of their own, or 0. FFmpeg may
+	// guess those wrongly by as much.
+	Lace float64
+
 	// Strays lists how far single audio blocks of a Matroska file are ahead of their neighbours. Their
 	// timestamps are damaged.
 	Strays []float64

@@ -23,7 +23,8 @@ type Traits struct {
 	HDR10Plus      bool       `json:"hdr10_plus,omitempty"`
 	ClosedCaptions bool       `json:"closed_captions,omitempty"` // CEA-608 inside the video packets
 
-	Crop [4]int `json:"crop,omitzero"` // pixels that the container hides at the top, bottom, left and right, before rotation
+	WrongRate bool   `json:"wrong_rate,omitempty"` // a header states a clock as the frame rate, and FFmpeg believes it
+	Crop      [4]int `json:"crop,omitzero"`        // pixels that the container hides at the top, bottom, left and right, before rotation
 
 	// Audio.
 

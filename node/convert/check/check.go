@@ -43,7 +43,7 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 			err = Output(c.Plan, c.Out.Info)
 		}
 		if !strict && errors.Is(err, ffmpeg.ErrShort) {
-			notes, short, err = []note.Note{endsEarly(c.Plan, c.Out.Info)}, true, nil // a damaged input is converted as far as possible
+			notes, short, err = []note.Note{c.EndNote(c.Plan.Duration())}, true, nil // a damaged input is converted as far as possible
 		}
 		if err != nil {
 			return nil, err
@@ -66,6 +66,15 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 		}
 	}
 	return notes, nil
+}
+
+// EndNote returns the note for an output that should have had so many seconds. Only complaints about the packets show damage.
+func (c Comparison) EndNote(want float64) note.Note {
+	kind := note.EndsBeforeHeader
+	if c.Run.Log != "" {
+		kind = note.EndsEarly
+	}
+	return kind.With(note.Decimal(c.Out.Duration, 1), note.Decimal(want, 1))
 }
 
 // withEmptySounds returns the output's streams, in which an empty audio track counts as present if

@@ -21,7 +21,8 @@ func checkCopy(p plan.Plan, out media.Info, copied spec.Copying, frames int64) e
 		return err
 	}
 	film, _ := p.Input.Video()
-	if copied.Film && p.Input.Container == media.MOV && out.Container != media.MOV && math.Abs(film.FPS*film.Duration-float64(frames)) > 1.5 {
+	miscounted := film.Duration > 0 && math.Abs(film.FPS*film.Duration-float64(frames)) > 1.5
+	if copied.Film && p.Input.Container == media.MOV && out.Container != media.MOV && miscounted {
 		return badOutput("it shows what the input's edit list hides")
 	}
 	slack := copySlack

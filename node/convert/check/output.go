@@ -56,9 +56,14 @@ func Output(p plan.Plan, out media.Info) error {
 	if p.SizeMB != 0 && out.Size > p.SizeLimit() {
 		return badOutput("it is larger than " + ffmpeg.Number(p.SizeMB) + " MB")
 	}
+	return Length(p, out)
+}
+
+// Length is the part of [Output] that compares the durations.
+func Length(p plan.Plan, out media.Info) error {
 	want := p.Duration()
 	slack := ffmpeg.SlackSeconds + ffmpeg.SlackShare*want
-	if film, ok := p.Input.Video(); ok && f.Kind == media.Video {
+	if film, ok := p.Input.Video(); ok && p.Format.Kind == media.Video {
 		slack += frameDuration(film)
 	}
 	switch {

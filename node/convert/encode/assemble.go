@@ -78,7 +78,7 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 		err = a.assembly(x, j).Verify(ctx, e.runner)
 	}
 	if err == nil {
-		err = e.evenOutFrames(a, report.Bytes)
+		err = e.fixFrameRate(a, report.Bytes, true)
 	}
 	if err != nil {
 		e.runner.Discard(a.Output)
@@ -160,7 +160,9 @@ func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
 		args = append(args, "-metadata:s:v:0", "handler_name=", "-metadata:s:v:0", "vendor_id=")
 	}
 	args = append(args, trackNameArgs(a)...)
-	args = append(args, joinedRateArgs(a, x, j)...)
+	if a.plan.Format.Container == media.AVI {
+		args = append(args, "-r", x.Rate.String())
+	}
 	if a.plan.Video.Codec.Name == spec.X265.Name && a.plan.Format.Container == media.MOV {
 		args = append(args, "-tag:v:0", "hvc1")
 	}

@@ -80,9 +80,9 @@ func audioFilter(a attempt, sound media.Stream) string {
 	_, filter := a.plan.Audio.Codec.InputLayout(sound)
 	if a.fed { // the pipe has no labels, and rounds timestamps
 		filter = ffmpeg.LabelFilter(sound.Layout) + filter
-		if !mayHaveGaps(a.Info, sound) {
-			filter += "asetpts=N/SR/TB,"
-		}
+	}
+	if !mayHaveGaps(a.Info, sound) && (a.fed || a.Info.Container == media.ASF) { // those of WMA Lossless may be seconds late
+		filter += "asetpts=N/SR/TB,"
 	}
 	switch {
 	case mayHaveGaps(a.Info, sound):

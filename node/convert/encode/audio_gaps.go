@@ -2,6 +2,7 @@ package encode
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"malla/node/convert/spec"
@@ -57,7 +58,12 @@ func (a attempt) gapFilter(sound media.Stream) string {
 	if a.Info.Duration > 0 && !a.Info.Estimated { // a damaged timestamp may lie hours after the end
 		plausible += fmt.Sprintf("*lt(T,%.0f)", a.Info.Duration+2)
 	}
+	tolerance := ffmpeg.MaxDrift
+	if slices.Contains(a.Findings.Untimed, sound.Index) {
+		plausible += "*0"
+	}
 	if sound.Index < len(a.times) {
+		tolerance += ffmpeg.Micro(a.times[sound.Index].Lace)
 		for _, ahead := range a.times[sound.Index].Strays {
 			plausible += fmt.Sprintf("*gt(abs(ld(drift)-%.3f),0.2)", ahead)
 		}
@@ -68,7 +74,7 @@ func (a attempt) gapFilter(sound media.Stream) string {
 	steps := []string{
 		"if(eq(N,0),st(next,round(" + first + "*SR));st(back,0.002);st(ahead,0.002))",
 		"st(drift,T-ld(next)/SR)",
-		"st(jumps,gt(abs(ld(drift))," + ffmpeg.Number(ffmpeg.MaxDrift) + "+8*min(ld(back),ld(ahead)))" + plausible + ")",
+		"st(jumps,gt(abs(ld(drift))," + ffmpeg.Number(tolerance) + "+8*min(ld(back),ld(ahead)))" + plausible + ")",
 		"st(back,ld(back)+(clip(ld(before)-ld(drift),0,0.04)-ld(back))/16)",
 		"st(ahead,ld(ahead)+(clip(ld(drift)-ld(before),0,0.2)-ld(ahead))/16)",
 		"st(before,if(ld(jumps),0,ld(drift)))",

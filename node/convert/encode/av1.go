@@ -24,7 +24,7 @@ func av1Args(v plan.Video, threads int) []string {
 		return append(args, "-cpu-used", aomSpeeds[speed], "-row-mt", "1")
 	}
 	// Without pin=0, some releases run all encoders of a machine on its first processors.
-	return append(args, "-preset", svtSpeeds[speed], "-svtav1-params", "lp="+strconv.Itoa(threads)+":pin=0"+svtLight(v))
+	return append(args, "-preset", svtSpeeds[speed], "-svtav1-params", "lp="+strconv.Itoa(threads)+":pin=0"+svtLight(v)+rateParams(v))
 }
 
 // svtLight is like [x265Light].

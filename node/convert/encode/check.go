@@ -2,9 +2,11 @@ package encode
 
 import (
 	"context"
+	"errors"
 
 	"malla/node/convert/check"
 	"malla/node/convert/note"
+	"malla/node/convert/plan"
 	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -30,9 +32,31 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 		return err
 	}
 	report.Checking = c.In.Took + c.Out.Took
+	if c, err = e.withTrueLength(ctx, a, c, report); err != nil {
+		return err
+	}
 	notes, err := c.Judge()
 	report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...)
 	return err
+}
+
+// withTrueLength measures the input if the output is not as long as its header says, and nothing else is amiss. The
+// output is then judged by the packets.
+func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Comparison, report *Report) (check.Comparison, error) {
+	mismatch := check.Length(c.Plan, c.Out.Info)
+	if mismatch == nil || c.Joined || c.NonVideo || c.Run.Log != "" {
+		return c, nil
+	}
+	measured, clean, err := e.runner.Remeasure(ctx, a.Params)
+	p := plan.Revised(c.Plan.Request, a.read.withCover(measured), c.Plan.Findings)
+	if err != nil || !clean || check.Length(p, c.Out.Info) != nil {
+		return c, err
+	}
+	if errors.Is(mismatch, ffmpeg.ErrShort) {
+		report.Notes = append(report.Notes, c.EndNote(c.Plan.Duration()))
+	}
+	c.Plan, c.In.Info = p, measured
+	return c, nil
 }
 
 // checkJoined is [Encoder.check] for the output of [Encoder.Assemble], which has no input to read.

@@ -85,7 +85,7 @@ func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) er
 func (a attempt) judgeForeign(c check.Comparison) ([]note.Note, error) {
 	c.Plan, c.Kept = a.plan, a.tracks.AsEncoded("audio") // any track may have been mended
 	notes, err := c.Judge()
-	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Code == note.EndsEarly.With().Code }); i >= 0 {
+	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Code == note.EndsBeforeHeader.With().Code }); i >= 0 {
 		return nil, &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: notes[i].Text}
 	}
 	// The input may have more channels after its start, which only the encoder has seen.

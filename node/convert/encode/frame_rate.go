@@ -4,22 +4,31 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
 	"malla/node/media"
 	"malla/node/media/mediafile"
 )
 
-// evenOutFrames gives a finished MP4 a constant frame rate if the input has one, but a clock too coarse for it.
-// Video editors would take it for variable. No option of FFmpeg does that for copied video.
-func (e *Encoder) evenOutFrames(a attempt, size int64) (err error) {
+// fixFrameRate corrects what FFmpeg has made of the frame rate in a finished output. No option of it does that for copied
+// or joined video.
+//
+// An MP4 gets a constant rate if the input has one, but a clock too coarse for it. Video editors would take it for
+// variable. Joined Matroska would declare the mean rate of its first segment.
+func (e *Encoder) fixFrameRate(a attempt, size int64, joined bool) (err error) {
 	defer e.runner.FailOnPanic(&err)
-	if a.tracks.Film() == nil || a.plan.Format.Container != media.MOV || a.Info.Container == media.MOV || a.plan.Video.FPS != 0 {
+	v, rates := a.plan.Video, media.FrameRates(a.plan.Video.Out.FPS)
+	wrong := joined || v.Source.WrongRate
+	if a.plan.Format.Container == media.MOV {
+		wrong = a.Info.Container != media.MOV && v.FPS == 0
+	}
+	if a.tracks.Film() == nil || rates == nil || !wrong {
 		return nil
 	}
 	f, err := os.OpenFile(a.Output, os.O_RDWR, 0)
 	if err == nil {
-		err = errors.Join(mediafile.EvenOutFrames(f, size, media.FrameRates(a.plan.Video.Out.FPS)), f.Close())
+		err = errors.Join(mediafile.WriteFrameRate(f, size, a.plan.Format.Container, rates), f.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("write the frame rate: %w", err)
@@ -27,16 +36,15 @@ func (e *Encoder) evenOutFrames(a attempt, size int64) (err error) {
 	return nil
 }
 
-// joinedRateArgs returns the arguments that declare the frame rate of a joined file. FFmpeg would take the mean of the first segment.
-func joinedRateArgs(a attempt, x media.Index, j Join) []string {
-	rates := media.FrameRates(a.plan.Video.Out.FPS)
+// rateParams returns the parameters that tell an encoder the frame rate, if FFmpeg would take it from a wrong header.
+// With 1,000 frames per second, it would save bits on each. They begin with a colon.
+func rateParams(v plan.Video) string {
+	rates := media.FrameRates(v.Source.FPS)
 	switch {
-	case a.plan.Format.Container == media.AVI:
-		return []string{"-r", x.Rate.String()}
-	case a.plan.Format.Container == media.MOV || rates == nil:
-		return nil
+	case !v.Source.WrongRate || v.FPS != 0 || rates == nil:
+		return ""
+	case v.Codec.Name == spec.SVTAV1.Name:
+		return fmt.Sprintf(":fps-num=%d:fps-denom=%d", rates[0].Num, rates[0].Den)
 	}
-	times := x.Pictures[j.Segments[0].From:j.Segments[len(j.Segments)-1].To]
-	fitting := slices.IndexFunc(rates, func(rate media.Rational) bool { return media.FitsRate(times, x.TimeBase, rate) })
-	return []string{"-r:v:0", rates[max(0, fitting)].String()}
+	return ":fps=" + rates[0].String()
 }

@@ -161,5 +161,8 @@ func tagArgs(a attempt) []string {
 	for _, name := range slices.Sorted(maps.Keys(a.Retag)) {
 		args = append(args, "-metadata", name+"="+a.Retag[name])
 	}
+	if a.read.chapters != "" {
+		return append(args, "-map_chapters", "1")
+	}
 	return append(args, "-map_chapters", "0")
 }

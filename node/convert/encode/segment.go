@@ -159,7 +159,7 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
 	args = append(args, a.cameraDataArgs()...)
 	if a.plan.Video.Codec.Name == spec.X264.Name {
-		args = append(args, "-x264-params", "stitchable=1") // same headers in all segments
+		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)) // same headers in all segments
 	}
 	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")
 	args = append(append(args, cut.output...), "-fs", strconv.FormatInt(a.MaxBytes, 10))

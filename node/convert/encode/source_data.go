@@ -19,6 +19,7 @@ type sourceData struct {
 	gapless   media.Gapless
 	cover     media.Stream // replaces the cover that FFmpeg finds, if there is coverData
 	coverData []byte
+	chapters  string // see [Encoder.withChapters]; empty if FFmpeg copies them
 	camera    []byte // the content of [media.CameraFile], if it is to be attached
 }
 

@@ -22,14 +22,15 @@ var videoTags = []string{"bpm", "itunes_advisory", "work", "movement", "movement
 // does not become an argument.
 func (a attempt) tagsFile() string { return a.Output + ".tags" }
 
-// knownTags returns the input's [songTags] or [videoTags] in ffmetadata format, or "" if there are none or the
-// output cannot store tags.
+var metadataEscaper = strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n", "\r", "\\\r")
+
+// knownTags returns the input's [songTags] or [videoTags], and malla's list of chapters, in ffmetadata format,
+// or "" if there are none or the output cannot store tags.
 func (a attempt) knownTags() string {
 	if !a.plan.Format.Caps.Tags {
 		return ""
 	}
 	var b strings.Builder
-	escaped := strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n")
 	names := songTags
 	if a.Info.Kind == media.Video {
 		names = append(tagmap.MultiValued(a.Info), videoTags...) // FFmpeg may see only one of several values
@@ -42,10 +43,10 @@ func (a attempt) knownTags() string {
 			if total := a.read.tags.Get(name + "_total"); total != "" && a.Info.Kind == media.Audio && !strings.Contains(value, "/") {
 				value += "/" + total
 			}
-			fmt.Fprintf(&b, "%s=%s\n", name, escaped.Replace(value))
+			fmt.Fprintf(&b, "%s=%s\n", name, metadataEscaper.Replace(value))
 		}
 	}
-	if b.Len() == 0 {
+	if b.WriteString(a.read.chapters); b.Len() == 0 {
 		return ""
 	}
 	return ";FFMETADATA1\n" + b.String()

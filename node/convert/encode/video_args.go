@@ -57,6 +57,9 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 	switch v.Codec.Name {
 	case spec.X264.Name:
 		args = append(args, "-preset", v.Preset)
+		if params := rateParams(v); params != "" {
+			args = append(args, x264ParamsFlag, params[1:])
+		}
 		if v.KeepsTree {
 			args = append(args, x264TreeArgs...)
 		}
@@ -69,7 +72,7 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 	case spec.X265.Name:
 		// Without pools x265 starts as many threads as the machine has cores.
 		args = append(args, "-preset", v.Preset,
-			"-x265-params", "log-level=error:pools="+strconv.Itoa(threads)+x265Pass(pass)+x265Light(v))
+			"-x265-params", "log-level=error:pools="+strconv.Itoa(threads)+x265Pass(pass)+x265Light(v)+rateParams(v))
 		if v.Container == media.MOV {
 			args = append(args, "-tag:v:0", "hvc1") // without which Apple's players refuse it
 		}
@@ -93,6 +96,8 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 	}
 	return args
 }
+
+const x264ParamsFlag = "-x264-params"
 
 // untiled is the largest size in pixels up to which VP9 gets no more tile columns than encoder
 // threads. Each column costs 1 to 3 % in time and size, and any player decodes such a video with
@@ -184,6 +189,9 @@ func VideoCopyArgs(v plan.Video) []string {
 func keepTimestampsArgs(a attempt, film media.Stream) []string {
 	vpx := a.plan.Video.Codec.Name == spec.VP8.Name || a.plan.Video.Codec.Name == spec.VP9.Name || a.plan.Video.Codec.Name == spec.AOMAV1.Name
 	if a.plan.Format.Container == media.AVI || a.plan.Video.Codec.Name == spec.MPEG4.Name || a.plan.Video.FPS != 0 || vpx && a.plan.HasTargetRate() {
+		if rates := media.FrameRates(film.FPS); film.WrongRate && a.plan.Video.FPS == 0 && rates != nil {
+			return []string{"-r:v:0", rates[0].String()}
+		}
 		return nil
 	}
 	if film.Color.Dolby() || a.plan.Video.Burned.IsBitmap() { // their filters hide the input's time base

@@ -2,6 +2,7 @@ package encode
 
 import (
 	"context"
+	"errors"
 	"os"
 	"slices"
 
@@ -38,6 +39,9 @@ func (e *Encoder) encode(ctx context.Context, a attempt, progress func(ffmpeg.Pr
 		return Report{}, err
 	}
 	if a, err = e.withSourceData(ctx, a); err != nil {
+		return Report{}, err
+	}
+	if a, err = e.withChapters(ctx, a); err != nil {
 		return Report{}, err
 	}
 	if a, err = e.withBurnText(ctx, a); err != nil {
@@ -103,13 +107,16 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		report.Copied, report.copiedSounds = a.tracks.Copied(), a.tracks.CopiedSounds()
 		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
 		if err == nil {
-			err = e.evenOutFrames(a, report.Bytes)
+			err = e.fixFrameRate(a, report.Bytes, false)
 		}
 		if err == nil {
 			err = e.completeTags(a, &report)
 		}
 		if err == nil {
 			err = e.check(ctx, tried, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in}, &report)
+		}
+		if err == nil {
+			err = e.checkSilence(ctx, tried, &report)
 		}
 		if a.room > 0 && (err != nil || report.Log != "") && ctx.Err() == nil { // FFmpeg may only log that the room was too small
 			a.room, roomy = 0, false
@@ -118,6 +125,11 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		if err != nil && ctx.Err() == nil && len(tried.joined) > 0 {
 			e.runner.Logger().InfoContext(ctx, "encoding the audio without its pieces", "err", err)
 			a.Sounds = nil
+			continue
+		}
+		if bad, ok := errors.AsType[*silenceError](err); ok && ctx.Err() == nil {
+			e.runner.Logger().InfoContext(ctx, "encoding an audio track without its timestamps", "err", err)
+			a.Findings.Untimed = slices.Concat(a.Findings.Untimed, []int{bad.index})
 			continue
 		}
 		less, why := fallback(tried, err)

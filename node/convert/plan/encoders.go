@@ -29,7 +29,8 @@ func releaseNeeds(p Plan) (names []string) {
 // needsExactPicture reports whether releases below format level 10 would make another picture, or other subtitles, with the same options.
 func needsExactPicture(p Plan) bool {
 	v := p.Video
-	return p.EncodesVideo() && (v.splitsFields() || v.Source.Crop != [4]int{} || v.fitsSubtitles()) ||
+	unknown := p.Input.Container == media.MPEGVideo || p.Input.Container == media.MPEG4 || v.Source.FPS > 1.01*svtMaxFPS // they refuse these
+	return unknown || p.EncodesVideo() && (v.splitsFields() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.fitsSubtitles()) ||
 		slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop })
 }
 

@@ -28,6 +28,7 @@ type Plan struct {
 // Findings are what shows only when an attempt reads the whole input, or fails.
 type Findings struct {
 	Mended  []int // stream indexes of audio that has gaps, so it is not copied
+	Untimed []int // stream indexes of audio whose timestamps are wrong, so its samples are counted
 	Gapless bool  // the input is a song with gapless information
 	Joined  bool  // the input is malla's lossless copy of a spliced recording
 

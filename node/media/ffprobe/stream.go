@@ -102,6 +102,8 @@ func (s Stream) stream(c media.Container) media.Stream {
 	if even := s.EvenFPS.Ratio("/"); (c == media.AVI || c == media.DV) && even > 0 && even < st.FPS {
 		st.FPS = even
 	}
+	const fastestUsual = 243 // frames per second; more is rarely true
+	st.WrongRate = st.Type == "video" && !st.Cover && cmp.Or(st.FPS, s.EvenFPS.Ratio("/")) > fastestUsual
 	if st.FPS == 1000 && (c == media.WebM || c == media.Matroska) {
 		st.FPS = 0
 	}

@@ -2,6 +2,7 @@ package matroska
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math/bits"
 	"slices"
@@ -32,6 +33,8 @@ type blockTrack struct {
 	media.TrackTimes
 	number      uint64
 	opus        bool
+	timed       bool    // its header has the duration of a frame
+	laced       int     // frames in the last block
 	frame       float64 // seconds; 0: unknown
 	first, last float64 // times of blocks
 	before      float64 // what last was before
@@ -122,6 +125,8 @@ func (w *blockWalk) addTrack(entry []byte) bool {
 			t.Type = trackTypes[binio.Uint(e.body)]
 		case codec:
 			t.opus = string(e.body) == "A_OPUS"
+		case idDefaultDuration:
+			t.timed = true
 		}
 	}
 	w.tracks = append(w.tracks, t)
@@ -175,7 +180,10 @@ func (t *blockTrack) add(at float64, frames int) {
 	if t.Type == "audio" && at < t.last-leap && at > t.before && at < t.before+leap && len(t.Strays) < mostStrays {
 		t.Strays, t.last = append(t.Strays, t.last-(t.before+at)/2), t.before
 	}
-	if at > t.last {
+	if step := at - t.last; t.laced > 1 && t.laced >= frames && step > 0 && t.Type == "audio" && !t.timed && t.frame == 0 {
+		t.Lace = min(cmp.Or(t.Lace, step), step)
+	}
+	if t.laced = frames; at > t.last {
 		t.before = t.last
 		t.Tail, t.Longest, t.last = at-t.last, max(t.Longest, at-t.last), at
 	}

@@ -20,12 +20,13 @@ const (
 	idDisplayHeight = 0x54ba
 )
 
+const maxTracks = 16 << 20 // bytes
+
 // trackEntries returns the tracks by FFmpeg's stream indexes, or nil if it may count them differently.
 func trackEntries(r *binio.Reader) (all [][]byte) {
-	const largest = 16 << 20
 	eachPart(r, func(p segmentPart) {
 		if p.id == idTracks && all == nil {
-			for _, e := range elements(r.ReadUpTo(p.at, int(min(p.to-p.at, largest)))) {
+			for _, e := range elements(r.ReadUpTo(p.at, int(min(p.to-p.at, maxTracks)))) {
 				if e.id == idTrackEntry {
 					all = append(all, e.body)
 				}

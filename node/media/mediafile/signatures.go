@@ -34,6 +34,8 @@ var magics = []struct {
 	{[]byte("FLV\x01"), isFLV, media.FLV},
 	{[]byte("\x30\x26\xb2\x75\x8e\x66\xcf\x11\xa6\xd9\x00\xaa\x00\x62\xce\x6c"), nil, media.ASF},
 	{[]byte("\x00\x00\x01\xba"), mpeg.SniffProgram, media.MPEGPS},
+	{[]byte("\x00\x00\x01\xb3"), mpeg.SniffVideo, media.MPEGVideo},
+	{[]byte("\x00\x00\x01\xb0"), isMPEG4, media.MPEG4},
 	{[]byte("RIFF"), riffIs("CDXA"), media.MPEGPS}, // the sectors of a Video CD
 	{[]byte("\xb7\xd8\x00\x20\x37\x49\xda\x11\xa6\x4e\x00\x07\xe9\x5e\xad\x8d"), nil, media.WTV},
 	{[]byte("#!AMR\n"), nil, media.AMR},
@@ -63,6 +65,9 @@ func riffIs(form string) func([]byte) bool {
 func isFLAC(head []byte) bool {
 	return len(head) >= 8 && head[4]&0x7f == 0 && head[5] == 0 && head[6] == 0 && head[7] == 34
 }
+
+// isMPEG4 checks that a visual object follows the profile.
+func isMPEG4(head []byte) bool { return len(head) >= 9 && string(head[5:9]) == "\x00\x00\x01\xb5" }
 
 // isFLV checks for a 9-byte header with only the two known flags.
 func isFLV(head []byte) bool {

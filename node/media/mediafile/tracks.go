@@ -111,3 +111,8 @@ func AddPacketTraits(f io.ReaderAt, info *media.Info) {
 		film.Stereo = videocodec.FramePacking(packets, film.Codec)
 	}
 }
+
+// HasUnknownDuration reports whether the header of a track says that its duration is unknown, which FFmpeg reads as a very long one.
+func HasUnknownDuration(f io.ReaderAt, info media.Info) bool {
+	return info.Container == media.MOV && mp4.HasUnknownDuration(binio.NewReader(f, info.Size))
+}

@@ -51,7 +51,15 @@ func WriteVideoHeader(h media.VideoHeader, f binio.EditableFile, size int64, c m
 	return nil
 }
 
-// EvenOutFrames corrects an MP4 that FFmpeg has written from rounded timestamps. See [mp4.EvenOutFrames].
-func EvenOutFrames(f binio.EditableFile, size int64, rates []media.Rational) error {
-	return mp4.EvenOutFrames(f, binio.NewReader(f, size), rates)
+// WriteFrameRate corrects the frame rate of a file that FFmpeg has written. rates are those that it may have, the likeliest first.
+// See [mp4.EvenOutFrames] and [matroska.WriteFrameRate].
+func WriteFrameRate(f binio.EditableFile, size int64, c media.Container, rates []media.Rational) error {
+	r := binio.NewReader(f, size)
+	switch c {
+	case media.MOV:
+		return mp4.EvenOutFrames(f, r, rates)
+	case media.Matroska, media.WebM:
+		return matroska.WriteFrameRate(f, r, rates[0])
+	}
+	return nil
 }

@@ -72,7 +72,10 @@ func isExact(times []int64, unit, rate media.Rational) bool {
 // atRate returns the contents of the boxes of trak that change at a rate, by kind. first is the earliest time shown.
 func (t frameTimes) atRate(trak loadedBox, rate media.Rational, first int64) (boxes map[string][]byte, ok bool) {
 	const finest = 10_000 // ticks per second, at least, as FFmpeg chooses them
-	finer := (finest + rate.Num - 1) / rate.Num
+	finer := int64(1)
+	for finer*rate.Num < finest {
+		finer *= 2
+	}
 	step, unit := rate.Den*finer, media.Rational{Num: 1, Den: rate.Num * finer}
 	slot := func(at int64) int64 { return media.Rescale(at-first, t.unit, rate.Inverse()) }
 	// Frames are decoded at the times at which they are shown, in order and as much earlier as their reordering needs.

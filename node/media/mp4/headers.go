@@ -3,6 +3,7 @@ package mp4
 import (
 	"bytes"
 	"encoding/binary"
+	"math"
 	"slices"
 	"time"
 
@@ -69,4 +70,13 @@ var handlerTypes = map[string]string{"vide": "video", "soun": "audio", "sbtl": "
 
 func streamType(r *binio.Reader, trak box) string {
 	return handlerTypes[string(r.Read(findOnly(r, trak, "mdia", "hdlr").from+8, 4))]
+}
+
+// HasUnknownDuration reports whether the duration of a track has all bits set (ISO/IEC 14496-12, section 8.4.2).
+func HasUnknownDuration(r *binio.Reader) bool {
+	return slices.ContainsFunc(listTracks(r, find(r, box{to: r.Size}, "moov")), func(trak box) bool {
+		header := r.ReadUpTo(find(r, trak, "mdia", "mdhd").from, 32)
+		_, duration, _ := timeHeader(header)
+		return duration == -1 || duration == math.MaxUint32 && header[0] == 0
+	})
 }

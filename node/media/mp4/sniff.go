@@ -1,6 +1,10 @@
 package mp4
 
-import "slices"
+import (
+	"slices"
+
+	"malla/node/media/internal/binio"
+)
 
 // pictureBrands lists the brands of image formats that share MP4's box structure.
 var pictureBrands = []string{"heic", "heix", "heim", "heis", "hevc", "hevx", "mif1", "msf1", "miaf", "avif", "avis", "jp2 ", "jpx ", "jpm ", "jxl ", "crx "}
@@ -11,6 +15,7 @@ var firstBoxes = []string{"moov", "mdat", "free", "skip", "wide", "pnot"}
 // Sniff reports whether head begins with the boxes of an MP4 or QuickTime file (ISO/IEC 14496-12, section
 // 4.2).
 func Sniff(head []byte) bool {
+	whole := len(head) >= binio.PageSize
 	for range 4 {
 		if len(head) < 12 {
 			return false
@@ -27,8 +32,9 @@ func Sniff(head []byte) bool {
 			return size == 0 || size == 1 || size >= 8
 		}
 		// A filler box: the next one decides.
-		if size < 8 || size >= int64(len(head)) {
-			return false
+		const largest = 1 << 27 // bytes; a text has a larger number there
+		if size < 8 || size+12 > int64(len(head)) {
+			return size >= 8 && size < largest && whole // it is beyond the head, so ffprobe decides
 		}
 		head = head[size:]
 	}

@@ -28,3 +28,8 @@ func isTSHeader(b []byte) bool {
 func SniffProgram(head []byte) bool {
 	return len(head) >= 12 && (head[4]&0xc4 == 0x44 || head[4]&0xf1 == 0x21)
 }
+
+// SniffVideo checks the codes for the shape and the frame rate in a sequence header, and its marker bit (ITU-T H.262, section 6.2.2.1).
+func SniffVideo(head []byte) bool {
+	return len(head) >= 12 && head[7]>>4 != 0 && head[7]&15 != 0 && head[10]&0x20 != 0
+}

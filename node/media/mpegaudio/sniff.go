@@ -38,6 +38,9 @@ func isChain(b []byte, next func([]byte) (length int, same uint32)) bool {
 		if count >= 2 && isTail(b) {
 			return true
 		}
+		if size, tag := id3.Size(b); tag && count > 0 && size < int64(len(b)) { // recorded streams have tags between their frames
+			b = b[size:]
+		}
 		length, same := next(b)
 		if length == 0 || count > 0 && same != first {
 			return false

@@ -231,7 +231,11 @@ func (j audioJob) timestampFilter() string {
 		due = fmt.Sprintf("st(1,%s);st(2,%s+S*round((ld(1)-%s)/S));if(lt(abs(ld(1)-ld(2)),%s*SR),ld(2),ld(1))",
 			due, first, first, ffmpeg.Number(timestampError))
 	}
-	return fmt.Sprintf("asetpts='st(3,%s);if(eq(N,0)+gt(abs(ld(3)-ld(0)),%s*SR),st(0,ld(3)));st(0,ld(0)+S);round((ld(0)-S)/SR/TB)'", due, ffmpeg.Number(ffmpeg.MaxDrift))
+	tolerance := ffmpeg.MaxDrift
+	if j.container == media.Matroska && j.Codec == spec.ALAC.ID { // see [media.TrackTimes.Lace]
+		tolerance = 1
+	}
+	return fmt.Sprintf("asetpts='st(3,%s);if(eq(N,0)+gt(abs(ld(3)-ld(0)),%s*SR),st(0,ld(3)));st(0,ld(0)+S);round((ld(0)-S)/SR/TB)'", due, ffmpeg.Number(tolerance))
 }
 
 // resampleFilter returns the filter that starts at or shortly before the given output sample, fills gaps with

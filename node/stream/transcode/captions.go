@@ -48,7 +48,7 @@ func cueSourceOf(v ffmpeg.InputFile) subtitles.Source {
 // the spans of its [media.Outline] filled. A chapter without a title gets its number, and one without
 // a length lasts until the next.
 func (t *Transcoder) Chapters(ctx context.Context, path string, info media.Info, begin float64) ([]subtitles.Cue, error) {
-	chapters, err := t.runner.ProbeChapters(ctx, path, info)
+	chapters, err := t.runner.ProbeChapters(ctx, ffmpeg.Params{Input: path, Info: info})
 	if err != nil {
 		return nil, err
 	}
