@@ -85,12 +85,13 @@ test-ci: ## run what .ci/run adds to make test: linters, the race detector, upgr
 	wait $$installed && exit $$linted
 	@GO='$(GO)' .ci/test ci
 
-ALL_PARTS = conversion browser other race chaos
+ALL_PARTS = conversion versions browser other race chaos
 PARTS ?= $(ALL_PARTS)
 
-test-all: ## run the long tests too, with a new seed (PARTS='conversion browser other race chaos' selects parts)
+test-all: ## run the long tests too, with a new seed (PARTS='conversion versions browser other race chaos' selects parts)
 	$(if $(filter-out $(ALL_PARTS),$(PARTS)),$(error PARTS is "$(PARTS)"; choose from: $(ALL_PARTS)))
-	@.ci/install go pagetools $(TOOLS) $(if $(filter other,$(PARTS)),clients) $(if $(filter browser,$(PARTS)),browsers)
+	@.ci/install go pagetools $(TOOLS) $(if $(filter other,$(PARTS)),clients) $(if $(filter browser,$(PARTS)),browsers) \
+		$(if $(filter versions,$(PARTS)),ffmpegs)
 	@GO='$(GO)' .ci/test all $(PARTS)
 
 check: lint test ## run the linters and the quick tests

@@ -8,11 +8,11 @@ permissions:
 jobs:
   test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        part: [conversion, browser, other, race, chaos]
+        part: [conversion, versions, browser, other, race, chaos]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -20,6 +20,10 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - if: matrix.part == 'versions'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /home/runner/.local/bin/micromamba
       - run: make test-all PARTS=${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -14,8 +14,7 @@ import (
 
 // doubtsDuration reports whether the declared duration must be measured before it is believed.
 func (r *Runner) doubtsDuration(info media.Info) bool {
-	const leastRate = 20 // bytes per second; even silence and a still take more
-	return info.Duration > r.policy.Load().MaxDuration.Seconds() || info.Duration*leastRate > float64(info.Size)
+	return info.Duration > r.policy.Load().MaxDuration.Seconds() || info.IsTooSmall()
 }
 
 // measure finds the duration by reading the whole file without decoding. It is for files without a

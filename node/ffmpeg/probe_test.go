@@ -58,6 +58,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
 			suite.LongExcept(t, "24.wav", "a.ogv")
+			ffmpegtest.NeedEncoders(t, row.args)
 			info := ffmpegtest.Probe(t, r, ffmpegtest.Make(t, row.file, row.args...))
 			s, ok := info.Video()
 			if !ok {

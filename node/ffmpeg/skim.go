@@ -31,7 +31,7 @@ func (r *Runner) skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err 
 		}
 	}()
 	info, ok, err = mediafile.Skim(f, size)
-	return info, ok && !r.doubtsDuration(info) && !info.Main().WrongRate, err
+	return info, ok && !r.doubtsDuration(info), err
 }
 
 // complete calls [mediafile.AddMissingTags] and recovers from panics.

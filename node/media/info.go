@@ -146,6 +146,12 @@ func (i *Info) ComputeBitRate() {
 	}
 }
 
+// IsTooSmall reports whether the file has too few bytes for its declared duration.
+func (i Info) IsTooSmall() bool {
+	const leastRate = 20 // bytes per second; even silence and a still take more
+	return i.Duration*leastRate > float64(i.Size)
+}
+
 // SetMeasuredDuration sets the duration in seconds that was measured by reading the whole file.
 func (i *Info) SetMeasuredDuration(seconds float64) {
 	if i.Container != MPEGTS && i.Container != MPEGPS && i.HasSubtitles() && i.Duration > i.StartTime()+seconds+Overhang {

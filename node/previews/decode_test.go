@@ -105,7 +105,8 @@ func TestPreviewsOfAFilm(t *testing.T) {
 		if got := seen.Scenes[0].Rect.Size(); got != image.Pt(row.w, row.h) {
 			t.Errorf("%s: %v", row.name, got)
 		}
-		if first := shade(seen.Thumbs[0]); first != [3]int{0, 128, 128} || bytes.Equal(seen.Thumbs[0].Y, seen.Thumbs[4].Y) {
+		if first := shade(seen.Thumbs[0]); first != [3]int{0, 128, 128} && first != [3]int{0, 127, 127} || // versions round differently
+			bytes.Equal(seen.Thumbs[0].Y, seen.Thumbs[4].Y) {
 			t.Errorf("%s: begins with %v", row.name, first)
 		}
 	}

@@ -132,6 +132,6 @@ func (c pictureCheck) args(frames []int, source, result string) []string {
 		[]string{"-threads", "1"}, cut.input, a.GuardArgs(), []string{"-i", a.Source()},
 		[]string{"-threads", "1"}, ffmpeg.OwnGuardArgs(partOf(a).container, ffmpeg.DemuxerList, string(ffmpeg.NUT)),
 		[]string{"-noautorotate", "-i", "file:" + a.Output},
-		[]string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-filter:v:0", a.plan.Video.Chain(a.part) + shrink}, raw, []string{"file:" + source},
+		[]string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-filter:v:0", a.filterChain() + shrink}, raw, []string{"file:" + source},
 		[]string{"-map", "1:v:0", "-vf", "select=" + strings.Join(numbers, "+") + shrink}, raw, []string{"file:" + result})
 }

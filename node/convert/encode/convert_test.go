@@ -197,7 +197,7 @@ func TestOptionsReachTheEncoder(t *testing.T) {
 		"mp3":  {`{"bitrate": "8k"}`, `{"bitrate": "320k"}`},
 		"aac":  {`{"bitrate": "8k"}`, `{"bitrate": "512k"}`},
 		"ogg":  {`{"quality": 0}`, `{"quality": 9}`},
-		"flac": {`{"compression": 12}`, `{"compression": 0}`},
+		"flac": {`{"compression": 8}`, `{"compression": 0}`},
 	} {
 		if small, large := size(format, raws[0]), size(format, raws[1]); small >= large {
 			t.Errorf("%s: %d bytes with %s, %d with %s", format, small, raws[0], large, raws[1])

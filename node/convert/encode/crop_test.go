@@ -22,6 +22,8 @@ func TestCropRemovesOnlyBarsThatAllSamplesHave(t *testing.T) {
 		{"taller scene.mp4", bars + ",drawbox=16:0:144:16:white:t=fill:enable='gt(t,1.2)'", "0:32:16:0"},
 		{"none.mkv", "null", ""},
 		{"black.mkv", "drawbox=t=fill", ""},
+		{"dark wall.mkv", "geq=lum='if(lt(X,48),20,120)':cb=128:cr=128," + bars, "16:32:0:0"},
+		{"light in the dark.mkv", "geq=lum='max(16,90-2*hypot(X-72,2*(Y-40)))':cb=128:cr=128", ""},
 	} {
 		in := ffmpegtest.Make(t, row.file, "-f", "lavfi", "-i", "color=gray:size=144x80:duration=2", "-vf", row.filter, "-c:v", "mpeg2video", "-g", "17")
 		task := Task{Params: ffmpeg.Params{Input: in, Info: ffmpegtest.Probe(t, r, in)},

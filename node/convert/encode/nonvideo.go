@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -154,6 +155,9 @@ func tagArgs(a attempt) []string {
 	}
 	if info.Container == media.MOV { // notes about the old container, wrong in the new one
 		args = append(args, "-metadata", "major_brand=", "-metadata", "minor_version=", "-metadata", "compatible_brands=")
+	}
+	if created, err := time.Parse(time.RFC3339Nano, info.Created); err == nil && info.Container == media.MOV { // FFmpeg 9 drops one that is there twice
+		args = append(args, "-metadata", "creation_time="+created.UTC().Format("2006-01-02T15:04:05.000000Z"))
 	}
 	for _, name := range a.read.stale {
 		args = append(args, "-metadata", name+"=", "-metadata:s", name+"=")

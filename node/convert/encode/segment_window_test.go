@@ -53,7 +53,7 @@ func TestWindowsEqualTheWhole(t *testing.T) {
 		mpeg2  = "-c:v mpeg2video -g 12 -bf 2 -q:v 3 -sc_threshold 1000000000 "
 		h264   = "-c:v libx264 -preset veryfast -g 20 -sc_threshold 0 "
 		open   = h264 + "-x264-params open-gop=1:b-adapt=0 "
-		fields = "-flags +ildct+ilme -top 1 "
+		fields = "-flags +ildct+ilme -field_order tt "
 	)
 	midway := func(b []byte) []byte { return b[len(b)/9:] }
 	twice := func(b []byte) []byte { return slices.Concat(b, b) }

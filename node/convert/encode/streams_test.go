@@ -142,6 +142,7 @@ func TestColorTagsArrive(t *testing.T) {
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "hdr.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=0.5", "-c:v", "ffv1", "-pix_fmt", "yuv420p10le",
+		"-vf", "setparams=color_primaries=bt2020:color_trc=smpte2084", // newer versions go by the frames
 		"-color_primaries", "bt2020", "-color_trc", "smpte2084", "-colorspace", "bt2020nc", "-color_range", "tv")
 	info := ffmpegtest.Probe(t, r, in)
 	want := media.Color{Range: "tv", Matrix: "bt2020nc", Transfer: "smpte2084", Primaries: "bt2020"}

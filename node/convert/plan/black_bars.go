@@ -35,9 +35,10 @@ func BarsOf(frame []byte, w, h int) (b Bars) {
 				break
 			}
 		}
-		if b.Black[side] = n &^ 1; n+edgeWidth < lines {
-			sum, _ := line(n + edgeWidth)
-			b.Edge[side] = sum >= visibleMean*length
+		if b.Black[side] = n &^ 1; n+3*edgeWidth < lines {
+			near, _ := line(n + edgeWidth)
+			far, _ := line(n + 3*edgeWidth)
+			b.Edge[side] = near >= visibleMean*length && 3*near >= 2*far // a light keeps getting brighter
 		}
 	}
 	measure(0, 0, w, h, 1, w)

@@ -165,8 +165,10 @@ func keepInside(side string, width, height, cut int) string {
 	if side == "bottom" {
 		outer, stays, moves = height-cut, cut, 0
 	}
-	const anything = `255*gt(alphasum(31\,3)\,0)`
+	// The mask is full or empty. One step would round a short word away.
+	const toMask = `alphaextract,scale=32:4:flags=area,lut=255*gt(val\,0),scale=1:1:flags=area,lut=255*gt(val\,0),scale=2:2:flags=neighbor,format=yuva420p,geq=`
+	const full = `255*gt(lum(0\,0)\,128)`
 	return fmt.Sprintf(",split=3[%[1]s1][%[1]s2][%[1]s3];[%[1]s1]pad=iw:%[3]d:0:%[6]d:black@0[%[1]sstays];[%[1]s2]pad=iw:%[3]d:0:%[7]d:black@0[%[1]smoves];"+
-		"[%[1]s3]crop=iw:%[4]d:0:%[5]d,scale=32:4:flags=area,geq=lum=%[8]s:cb=%[8]s:cr=%[8]s:a=%[8]s,scale=%[2]d:%[3]d:flags=neighbor[%[1]smask];"+
-		"[%[1]sstays][%[1]smoves][%[1]smask]maskedmerge", side, width, height+cut, cut, outer, stays, moves, anything)
+		"[%[1]s3]crop=iw:%[4]d:0:%[5]d,%[9]slum=%[8]s:cb=%[8]s:cr=%[8]s:a=%[8]s,scale=%[2]d:%[3]d:flags=neighbor[%[1]smask];"+
+		"[%[1]sstays][%[1]smoves][%[1]smask]maskedmerge", side, width, height+cut, cut, outer, stays, moves, full, toMask)
 }

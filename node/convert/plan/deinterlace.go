@@ -16,26 +16,29 @@ import (
 
 // deinterlacer returns the filters that deinterlace upright frames.
 func (v Video) deinterlacer() string {
-	mode := "bwdif=mode=send_frame"
-	if v.splitsFields() {
-		mode = "bwdif=mode=send_field"
+	start, mode := "", "bwdif=mode=send_frame"
+	if v.splitsFields() { // a field of the frame before a trimmed part might fall into it, but only in a segment
+		start, mode = "trim=start_pts=0,", "bwdif=mode=send_field"
 	}
 	switch v.ScanType {
 	case spec.Telecine:
 		return v.inverseTelecine()
 	case spec.TopFieldFirst, spec.BottomFieldFirst:
-		return mode + ":parity=" + v.ScanType
+		return start + mode + ":parity=" + v.ScanType
 	case spec.Interlaced:
-		return mode
+		return start + mode
 	}
-	return "idet," + mode + ":deint=interlaced" // many frames that are marked as interlaced are progressive
+	return start + "idet," + mode + ":deint=interlaced" // many frames that are marked as interlaced are progressive
 }
 
-// frameRate returns the frames per second of interlaced video. Some files count each field.
+// frameRate returns the frames per second of interlaced video. Some files count each field, and FFmpeg only estimates those of a DVD.
 func (v Video) frameRate() float64 {
-	const fastest = 31
+	const fastest = 40
 	if v.Source.FPS > fastest {
 		return v.Source.FPS / 2
+	}
+	if v.Source.FPS > 27 && v.Source.FPS != 30 {
+		return 29.97
 	}
 	return cmp.Or(v.Source.FPS, media.DefaultFPS)
 }

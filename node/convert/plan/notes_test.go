@@ -55,10 +55,11 @@ func TestNotesNameWhatIsLost(t *testing.T) {
 func TestNotesCoverEveryFieldOfAStream(t *testing.T) {
 	covered := strings.Fields(strings.Join([]string{
 		"Index Type Cover Traits Unused Merged Programme Spliced Outlasted", // which streams are compared
-		"Start Duration FPS",  // the check compares the times
-		"BitRate",             // follows from the options
-		"Mirrored Interlaced", // applied to the pixels; see fieldNotes
-		"Default",             // set anew in every output
+		"Start Duration FPS",       // the check compares the times
+		"BitRate",                  // follows from the options
+		"Mirrored Interlaced",      // applied to the pixels; see fieldNotes
+		"WrongRate MatroskaWebVTT", // say how to read the input
+		"Default",                  // set anew in every output
 	}, " "))
 	for _, p := range properties {
 		covered = append(covered, strings.Fields(p.fields)...)

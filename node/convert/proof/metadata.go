@@ -23,8 +23,15 @@ var (
 	placeholder = regexp.MustCompile(`^(?i:language=und|service_name=Service01|service_provider=FFmpeg|handler_name=.*(handler?|media).*)$`)
 )
 
-// plain returns a value without what containers add to it: padding, and the empty fraction of a time.
-func plain(value string) string { return strings.Replace(strings.TrimSpace(value), ".000000Z", "Z", 1) }
+// plain returns a value without what containers add to it: padding, the empty fraction of a time, and its repetition
+// if an MP4 has it in two places.
+func plain(value string) string {
+	value = strings.ReplaceAll(strings.TrimSpace(value), ".000000Z", "Z")
+	if first, second, _ := strings.Cut(value, "Z;"); first+"Z" == second {
+		return second
+	}
+	return value
+}
 
 // missingFrom returns the name of a tag that none of the others has with the same value, or "".
 func (t tags) missingFrom(others ...tags) string {

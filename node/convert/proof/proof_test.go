@@ -32,13 +32,13 @@ func TestProofFindsEachDifference(t *testing.T) {
 		"subtitle track 1 is not":    "-bsf:s noise=amount=1",
 		"forced":                     "-disposition:s 0",
 		"SCENE":                      "-metadata scene=8",
-		"interlaced":                 "-c:v libx264 -vf setfield=prog",
+		"interlac":                   "-c:v libx264 -vf setfield=prog",
 		"10 frames and the result":   "-c:v libx264 -flags:v +ildct -vf trim=end_frame=9",
 		"aspect ratio":               "-aspect 2",
 		"frame size":                 "-c:v libx264 -s 32x24",
 	} {
 		t.Run(want, func(t *testing.T) {
-			suite.LongExcept(t, "audio_track_2_is_not", "interlaced")
+			suite.LongExcept(t, "audio_track_2_is_not", "interlac")
 			t.Parallel()
 			out := ffmpegtest.Make(t, "out.mkv", strings.Fields("-i "+in+" -map 0 -c copy "+args)...)
 			got, err := Compare(t.Context(), r, ffmpeg.Params{Input: in, Output: out, Info: info}, info, func(ffmpeg.Progress) {})

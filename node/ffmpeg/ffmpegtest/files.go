@@ -171,3 +171,11 @@ func Film(t testing.TB) string {
 	return Make(t, "film.mp4", slices.Concat([]string{"-f", "lavfi", "-i", "testsrc2=size=320x240:rate=25:duration=2,setparams=colorspace=smpte170m"}, songArgs,
 		[]string{"-pix_fmt", "yuv420p", "-color_range", "tv", "-c:v", "libx264", "-c:a", "aac", "-b:a", "128k", "-movflags", "+faststart"})...)
 }
+
+// NeedEncoders skips the test if its input needs Theora, which malla only reads, and this FFmpeg cannot write it.
+func NeedEncoders(t testing.TB, args []string) {
+	t.Helper()
+	if slices.Contains(args, "libtheora") && !Runner(t).Has("libtheora") {
+		t.Skip("this FFmpeg has no libtheora")
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"maps"
+	"math"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -84,14 +85,19 @@ func CheckSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
 }
 
 // likeOld is what FFmpeg 5 says, where newer ones say more or otherwise: what an encoder
-// has added to an MP3 does not count from 9 on, and the layout of a WAV is guessed.
+// has added to an MP3 does not count from 9 on, and may count in an M4A with a damaged edit list. The layout of a
+// WAV is guessed, and its ID3 tags override the others.
 func likeOld(got, want media.Info) media.Info {
 	tools, _ := Tools()
 	if strings.HasPrefix(tools.Version, "5.") || len(got.Streams) != len(want.Streams) {
 		return want
 	}
 	want.Streams = slices.Clone(want.Streams)
-	if added := got.Duration - want.Duration; got.Container == media.MP3 && added > 0 && added*float64(want.Streams[0].SampleRate) < 3*1152 {
+	if got.Container == media.WAV && len(got.Tags) == len(want.Tags) {
+		want.Tags = got.Tags
+	}
+	added := (got.Duration - want.Duration) * float64(want.Streams[0].SampleRate)
+	if got.Container == media.MP3 && added > 0 && added < 3*1152 || got.Container == media.MOV && math.Round(added) == -1024 {
 		want.Duration, want.BitRate = got.Duration, got.BitRate
 		for i := range want.Streams {
 			want.Streams[i].Duration = got.Streams[i].Duration

@@ -93,6 +93,7 @@ func (p probeJSON) info(c media.Container) (media.Info, error) {
 	}
 	if _, ok := info.Video(); ok {
 		info.Kind, info.Created = media.Video, tagmap.Lowered(p.Format.Tags)["creation_time"].Line(media.MaxTagBytes)
+		info.Created = info.Created[strings.LastIndexByte(info.Created, ';')+1:] // FFmpeg 9 joins that of the header and that of a tag
 	}
 	if info.Duration == 0 {
 		for _, s := range info.Streams {

@@ -32,7 +32,7 @@ func Skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err error) {
 	r := binio.NewBuffered(f, size)
 	defer r.Release()
 	info, ok = skim(r)
-	return info, ok && r.Err == nil, r.Err
+	return info, ok && r.Err == nil && !info.IsTooSmall() && !info.Main().WrongRate, r.Err
 }
 
 // skim reads the headers. It returns false if anything is ambiguous.

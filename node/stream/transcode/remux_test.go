@@ -36,6 +36,7 @@ func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(name, ".", "_"), func(t *testing.T) {
 			t.Parallel()
+			ffmpegtest.NeedEncoders(t, row.make)
 			in := ffmpegtest.Make(t, name, row.make...)
 			if row.spoil != nil {
 				if err := os.WriteFile(in, row.spoil(mediatest.Read(t, in)), 0o600); err != nil {

@@ -55,7 +55,7 @@ var (
 	Rip = Shape{Name: "rip", Extension: ".mkv", Width: 1920, Height: 800, rate: filmRate,
 		video: hevc10 + "keyint=250", sounds: []sound{{6, "eng", "eac3 -b:a 640k"}}, chapters: true}
 	DVD = Shape{Name: "dvd", Extension: ".mkv", Width: 720, Height: 576, rate: 50, filter: ",interlace,setdar=16/9",
-		video:  "-c:v mpeg2video -q:v 3 -g 15 -bf 2 -sc_threshold 1000000000 -flags +ildct+ilme -top 1 -field_order tt",
+		video:  "-c:v mpeg2video -q:v 3 -g 15 -bf 2 -sc_threshold 1000000000 -flags +ildct+ilme -field_order tt",
 		sounds: []sound{{6, "eng", "ac3 -b:a 448k"}, {2, "spa", "ac3 -b:a 192k"}}, subtitles: "dvdsub", chapters: true}
 	Phone = Shape{Name: "phone", Extension: ".mov", Width: 1920, Height: 1080, rate: 30,
 		video: hevc10 + "keyint=30" + bt2020 + "arib-std-b67", sounds: []sound{{2, "und", "aac -b:a 192k"}},

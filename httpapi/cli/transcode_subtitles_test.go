@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
+	"malla/node/nodetest/suite"
+)
+
+func TestSubtitleFilesAreFoundBesideTheirFilm(t *testing.T) {
+	dir := t.TempDir() + "/"
+	for _, name := range []string{"Film.mkv", "Film.srt", "film.EN.forced.ass", "Film 2.mkv", "Film 2.srt", "Filmed.srt", "Film.de.sub", "Film.de.idx",
+		"Film.fr.sub", "Film.sup", "._Film.srt", "Film.nfo", "Subs/Film.es.vtt", "Subs/English.srt", "Subs/Film/2_Italian.srt"} {
+		lays(t, dir+name, nil)
+	}
+	texts, images := (&subtitleFinder{extensions: []string{"mkv"}}).beside(dir + "Film.mkv")
+	got := strings.ReplaceAll(strings.Join(texts, ",")+" | "+strings.Join(images, ","), dir, "")
+	if want := "Film.fr.sub,Film.srt,film.EN.forced.ass,Subs/Film.es.vtt,Subs/Film/2_Italian.srt | Film.de.sub,Film.sup"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
+	suite.Slow(t)
+	const (
+		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
+		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize\nStyle: Sign,60\n\n[Events]\n" +
+			"Format: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\\pos(99,99)}Exit\n"
+	)
+	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
+		lays(t, r.at("in/Film.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "film.mkv",
+			strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=8000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
+		lays(t, r.at("in/Film.es.srt"), []byte(latin1))
+		lays(t, r.at("in/Film.en.forced.ass"), []byte(script))
+		recorded := time.Date(2006, 7, 14, 12, 0, 0, 0, time.UTC)
+		if err := os.Chtimes(r.at("in/Film.mkv"), recorded, recorded); err != nil {
+			t.Fatal(err)
+		}
+		wantText := func(file, options string, want ...string) {
+			t.Helper()
+			if got := string(r.ffmpegOutput(file, options)); slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(got, w) }) ||
+				strings.Contains(got, "Too late") {
+				t.Errorf("%s: got %q, want %q in it", file, got, want)
+			}
+		}
+
+		folder := []string{"transcode", r.at("in"), r.at("out"), "--format", "mkv", "--external-subtitles"}
+		r.ok(folder...)
+		wantText("out/Film.mkv", "-map 0:s:m:language:eng -c copy -f ass", "Style: Sign,60", `0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\pos(99,99)}Exit`)
+		wantText("out/Film.mkv", "-map 0:s:m:language:spa -c copy -f srt", "00:00:01,000 --> 00:00:02,000", `<font color="#ff0000">Mañana</font>`)
+		if info, err := os.Stat(r.at("out/Film.mkv")); err != nil || !info.ModTime().Equal(recorded) {
+			t.Errorf("got %v, %v, want the date of the source", info, err)
+		}
+		if out := r.ok(append(folder, "--json")...); !strings.Contains(out, `"status":"skipped"`) {
+			t.Errorf("got %s, want the film skipped", out)
+		}
+
+		srt, ass := "--subtitle-file="+r.at("in/Film.es.srt"), "--subtitle-file="+r.at("in/Film.en.forced.ass")
+		if job := r.transcodeJob("in/Film.mkv", "burned.mp4", ass, srt, "--burn-subtitles", "file", "--preset", "veryslow"); job.Segments < 2 || job.Redone != "" {
+			t.Errorf("got %+v, want segments", job)
+		}
+		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana")
+		for i, light := range r.ffmpegOutput("burned.mp4", `-vf lut=y=16+219*gt(val\,128),scale=1:1:flags=area -pix_fmt gray -f rawvideo`) {
+			if (light > 0) != (i/24 == 14) {
+				t.Fatalf("frame %d has the brightness %d, want text only in second 14", i, light)
+			}
+		}
+		r.transcodeJob("in/Film.mkv", "part.mkv", ass, srt, "--from", "13", "--preset", "ultrafast")
+		wantText("part.mkv", "-map 0:s:0 -c copy -f ass", "0:00:01.0")
+
+		lays(t, r.at("in/Film.es.srt"), []byte("no times"))
+		r.fails(exitFailed, "other options", folder...)
+		r.fails(exitFailed, `cannot use "Film.es.srt"`, append(folder, "--overwrite")...)
+		r.fails(ExitUsage, "no such file", "transcode", r.at("in/Film.mkv"), r.at("x.mkv"), "--subtitle-file", r.at("none.srt"))
+		r.fails(ExitUsage, "choose a video format", "transcode", r.at("in/Film.mkv"), r.at("x.mp3"), srt)
+		r.fails(ExitUsage, "for one film", "transcode", r.at("in"), r.at("x"), "--format", "mkv", srt)
+		r.wantEmptyMesh()
+	}, wrappedFFmpeg(t, 0, ""))
+}
+
+func TestTranscodeTellsWhatItFoundInThePicture(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		lays(t, r.at("dvd.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "dvd.mkv", "-f", "lavfi", "-i",
+			`nullsrc=s=96x64:r=24000/1001:d=1.5,geq=lum=if(lt(mod(X+7*N\,48)\,16)\,235\,80):cb=128:cr=128,pad=96:96:0:16,telecine`,
+			"-c:v", "mpeg2video", "-q:v", "2", "-flags", "+ildct")))
+		_, said, code := r.run("", "transcode", r.at("dvd.mkv"), r.at("out.mp4"), "--crop", "auto", "--preset", "ultrafast")
+		if code != 0 || !strings.Contains(said, "telecined") || !strings.Contains(said, "16:16:0:0") {
+			t.Errorf("got %d, %q, want notes about the telecine and the crop", code, said)
+		}
+	})
+}
