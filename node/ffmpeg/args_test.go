@@ -18,8 +18,8 @@ func everyCall() map[string][]string {
 	calls := map[string][]string{}
 	for input, info := range plantest.Files() {
 		calls["probe "+input] = ffmpeg.ProbeArgs("/job/in", info.Container)
-		calls["probe chapters of "+input] = ffmpeg.ChapterArgs("/job/in", info.Container)
-		calls["measure "+input] = ffmpeg.MeasureArgs("/job/in", info)
+		calls["probe chapters of "+input] = ffmpeg.ChapterArgs(ffmpeg.Params{Input: "/job/in", Info: info})
+		calls["measure "+input] = ffmpeg.MeasureArgs(ffmpeg.Params{Input: "/job/in", Info: info}, false)
 		if film, ok := info.Video(); ok {
 			calls["probe packets of "+input] = ffmpeg.PacketArgs("/job/in", info.Container, film.Index)
 		}

@@ -41,10 +41,10 @@ func TestTimingOfAnInexactCameraClock(t *testing.T) {
 		return media.Info{Container: media.MOV, Kind: media.Video, Duration: 1,
 			Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 64, Height: 48, FPS: fps}}}
 	}
-	if err := (Policy{}).Check(film(240.2)); err != nil {
+	if err := (Policy{}).Check(film(1000.8)); err != nil {
 		t.Error(err)
 	}
-	if err := (Policy{}).Check(film(300)); !errors.Is(err, ErrRefused) {
-		t.Errorf("300 pictures a second: %v, want %v", err, ErrRefused)
+	if err := (Policy{}).Check(film(1250)); !errors.Is(err, ErrRefused) {
+		t.Errorf("1250 pictures a second: %v, want %v", err, ErrRefused)
 	}
 }

@@ -55,7 +55,8 @@ func TestCheckJudgesEachDifference(t *testing.T) {
 		{"a timestamp is damaged", "", func(c *Comparison) { c.In.Times[1].End, c.In.Times[1].Longest = 9060, 9000 }, false, ""},
 		{"a track is empty", "", func(c *Comparison) { c.Out.Times[2] = media.TrackTimes{} }, true, "ends at 0.0 s"},
 		{"the picture stops", "", func(c *Comparison) { c.Out.Times[0].End = 30 }, false, "The video track ends at 30.0 s"},
-		{"the file is truncated", "", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, "ends at 6.0 s of 60.0 s"},
+		{"the file is truncated", "File ended prematurely", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, "ends at 6.0 s of 60.0 s"},
+		{"the header says more", "", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, "ends at 6.0 s, but the file's header says 60.0 s"},
 		{"a copy has gaps", "", func(c *Comparison) {
 			c.Kept[1].Action, c.Kept[2].Action, c.Out.Times[1].Drift = plan.Copy, plan.Copy, 2
 		}, true, "gaps"},

@@ -1,4 +1,4 @@
-package mediafile
+package mediafile_test
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/media/matroska"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 )
 
@@ -20,15 +21,15 @@ func FuzzFrameRateAndCropKeepTheSize(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for _, c := range []media.Container{media.MOV, media.Matroska} {
 			info := media.Info{Container: c, Size: int64(len(data)), Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 32, Height: 32}}}
-			AddMissingTags(bytes.NewReader(data), info.Size, &info)
-			HasUnknownDuration(bytes.NewReader(data), info)
+			mediafile.AddMissingTags(bytes.NewReader(data), info.Size, &info)
+			mediafile.HasUnknownDuration(bytes.NewReader(data), info)
 			path := mediatest.Write(t, "a", data)
 			file, err := os.OpenFile(path, os.O_RDWR, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer file.Close()
-			if err := WriteFrameRate(file, info.Size, c, media.FrameRates(60)); err != nil || len(mediatest.Read(t, path)) != len(data) {
+			if err := mediafile.WriteFrameRate(file, info.Size, c, media.FrameRates(60)); err != nil || len(mediatest.Read(t, path)) != len(data) {
 				t.Errorf("got %v, want a file of the same size", err)
 			}
 		}

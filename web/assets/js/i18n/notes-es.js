@@ -87,9 +87,9 @@ export const notes = {
   openh264_used: 'El vídeo se codifica con OpenH264 porque ningún nodo disponible tiene libx264. El archivo es mayor con la misma calidad.',
   ends_early: 'El resultado termina a los {got} s de {want} s: a partir de ahí el archivo está dañado o incompleto.',
   ends_before_header: 'El resultado termina a los {got} s, pero la cabecera del archivo indica {want} s. Es un error, o el archivo está incompleto.',
-  silence_added: '{track} tiene {seconds} s de silencio donde el original tiene sonido.',
   wrong_end: '{track} termina a los {got} s en vez de a los {want} s.',
   audio_uneven: '{track} tiene huecos o solapamientos de {seconds} s, así que algunos reproductores pierden la sincronía.',
+  silence_added: '{track} tiene {seconds} s de silencio donde el original tiene sonido.',
   channels_missing: '{track} tiene {got} de {want} canales.',
   cues_missing: '{track} perdió {count} de sus {total} entradas.',
 };
