@@ -3,12 +3,13 @@ package stream
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
 
+	"malla/cluster/state"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 )
 
@@ -46,6 +47,17 @@ func subtitlePictures(w, h, at int, from, to float64) []byte {
 	return b.Bytes()
 }
 
+// rip returns a film with the subtitles of a .sup file. As on a disc, they are stored before the pictures that they belong to.
+func rip(t *testing.T, text string, args ...string) (*videoMaker, state.Media, plan) {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "film.mkv")
+	merge := exec.CommandContext(t.Context(), suite.Tool(t, "mkvmerge"), "-q", "-o", path, ffmpegtest.Make(t, "video.mkv", args...), text)
+	if out, err := merge.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return filmAt(t, path)
+}
+
 // TestSubtitlesThatArePicturesAreDrawn looks at the lower end of a dark film.
 func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 	suite.Slow(t)
@@ -53,8 +65,7 @@ func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 	if err := os.WriteFile(text, subtitlePictures(320, 180, 160, 1.5, 7), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	m, item, p := film(t, "film.mkv", "-f", "lavfi", "-i", "color=c=navy:size=320x180:rate=24:duration=9", "-itsoffset", "1.5", "-i", text,
-		"-map", "0", "-map", "1", "-c:v", "libx264", "-preset", "veryfast", "-g", "24", "-c:s", "copy")
+	m, item, p := rip(t, text, "-f", "lavfi", "-i", "color=c=navy:size=320x180:rate=24:duration=9", "-c:v", "libx264", "-preset", "veryfast", "-g", "24")
 	if q, ok := p.quality("v360s1"); !ok || !q.view.Burned || q.view.Burn != 1 {
 		t.Fatalf("got %+v, want view.Burned true and view.Burn 1", q)
 	}
@@ -76,7 +87,7 @@ func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 func TestSubtitlesOfAFilmWithoutItsBarsAreWhole(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	for i, row := range []struct {
+	for _, row := range []struct {
 		size string
 		at   int    // height on the disc
 		seen string // where the middle of the subtitle is then
@@ -87,8 +98,7 @@ func TestSubtitlesOfAFilmWithoutItsBarsAreWhole(t *testing.T) {
 		if err := os.WriteFile(text, subtitlePictures(320, 180, row.at, 0.5, 1.5), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		m, item, p := film(t, fmt.Sprint("film", i, ".mkv"), "-f", "lavfi", "-i", "color=c=navy:size="+row.size+":rate=10:duration=2", "-itsoffset", "0.5", "-i", text,
-			"-map", "0", "-map", "1", "-c:v", "libx264", "-preset", "veryfast", "-c:s", "copy")
+		m, item, p := rip(t, text, "-f", "lavfi", "-i", "color=c=navy:size="+row.size+":rate=10:duration=2", "-c:v", "libx264", "-preset", "veryfast")
 		path := written(t, m, item, p, "v360s1")
 		out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-vf", row.seen+",scale=1:1,format=gray", "-f", "rawvideo", "-").Output()
 		if err != nil || len(out) != 20 || out[10] < 150 || out[19] > 100 {

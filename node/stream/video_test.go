@@ -54,7 +54,13 @@ func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, 
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-v", "error", "-y"}, args...), path)...).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r := ffmpegtest.Runner(t)
+	return filmAt(t, path)
+}
+
+// filmAt returns a maker, an item and a plan for a file.
+func filmAt(t *testing.T, path string) (*videoMaker, state.Media, plan) {
+	t.Helper()
+	name, r := filepath.Base(path), ffmpegtest.Runner(t)
 	info, err := r.Probe(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)

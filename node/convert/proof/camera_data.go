@@ -52,7 +52,8 @@ func (c *comparison) compareCameraData(ctx context.Context) error {
 	for n, t := range c.dataTracks {
 		pairs = append(pairs, &pair{name: fmt.Sprintf("data track %d", n+1), in: t, out: t})
 	}
-	if err := c.compareContentsWith(ctx, *c.camera, pairs); err != nil {
+	// Newer FFmpeg turns this off by itself for the attached file, because that has a track without samples.
+	if err := c.compareContentsWith(ctx, *c.camera, pairs, "-advanced_editlist", "0"); err != nil {
 		return err
 	}
 	for _, p := range pairs {

@@ -44,15 +44,15 @@ func (c *comparison) compareContents(ctx context.Context) error {
 	return c.compareContentsWith(ctx, c.result, pairs)
 }
 
-func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs []*pair) error {
+func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs []*pair, inputArgs ...string) error {
 	if len(pairs) == 0 {
 		return nil
 	}
-	in, err := c.contentsOf(ctx, c.original, pairs, func(p *pair) track { return p.in })
+	in, err := c.contentsOf(ctx, c.original, inputArgs, pairs, func(p *pair) track { return p.in })
 	if err != nil {
 		return err
 	}
-	out, err := c.contentsOf(ctx, result, pairs, func(p *pair) track { return p.out })
+	out, err := c.contentsOf(ctx, result, inputArgs, pairs, func(p *pair) track { return p.out })
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs
 	return nil
 }
 
-func (c *comparison) contentsOf(ctx context.Context, f file, pairs []*pair, side func(*pair) track) ([]content, error) {
+func (c *comparison) contentsOf(ctx context.Context, f file, inputArgs []string, pairs []*pair, side func(*pair) track) ([]content, error) {
 	hashFile, timeFile := c.scratch+".hashes", c.scratch+".times"
 	defer c.runner.Discard(hashFile)
 	defer c.runner.Discard(timeFile)
@@ -74,7 +74,7 @@ func (c *comparison) contentsOf(ctx context.Context, f file, pairs []*pair, side
 		tracks = slices.Concat(tracks, []string{"-map", "0:" + strconv.Itoa(side(p).Index)}, p.codecArgs(i))
 	}
 	m := c.runner.NewInvocation(f.Params, nil)
-	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), []string{"-copyts", "-i", f.Source()},
+	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), inputArgs, []string{"-copyts", "-i", f.Source()},
 		tracks, []string{"-copyinkf", "-f", "streamhash", "file:" + hashFile},
 		tracks, []string{"-copyinkf", "-f", "framecrc", "file:" + timeFile})
 	if _, _, err := c.runner.Run(ctx, m, c.progress); err != nil {

@@ -52,6 +52,7 @@ func factsOf(t *testing.T, file string) (facts []string) {
 		case s["codec_type"] == "audio":
 			add(s["index"], s["channels"], output(t, read+" -c copy -f md5 -"))
 		case s["codec_type"] == "data" && s["codec_tag_string"] != "tmcd" && s["codec_tag_string"] != "text":
+			read = strings.Replace(read, " -i ", " -advanced_editlist 0 -i ", 1) // as newer versions read an attached file
 			add(s["codec_tag_string"], output(t, read+" -copyts -c copy -f framemd5 -"))
 		case s["codec_type"] == "attachment":
 			attached := file + ".mov"
