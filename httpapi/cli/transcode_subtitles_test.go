@@ -29,12 +29,12 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 	suite.Slow(t)
 	const (
 		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
-		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize\nStyle: Sign,60\n\n[Events]\n" +
+		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize, PrimaryColour\nStyle: Sign,60,&H00FFFFFF\n\n[Events]\n" +
 			"Format: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\\pos(99,99)}Exit\n"
 	)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 		lays(t, r.at("in/Film.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "film.mkv",
-			strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=8000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
+			strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=48000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
 		lays(t, r.at("in/Film.es.srt"), []byte(latin1))
 		lays(t, r.at("in/Film.en.forced.ass"), []byte(script))
 		recorded := time.Date(2006, 7, 14, 12, 0, 0, 0, time.UTC)
@@ -51,7 +51,7 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 
 		folder := []string{"transcode", r.at("in"), r.at("out"), "--format", "mkv", "--external-subtitles"}
 		r.ok(folder...)
-		wantText("out/Film.mkv", "-map 0:s:m:language:eng -c copy -f ass", "Style: Sign,60", `0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\pos(99,99)}Exit`)
+		wantText("out/Film.mkv", "-map 0:s:m:language:eng -c copy -f ass", "Style: Sign,60,", `0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\pos(99,99)}Exit`)
 		wantText("out/Film.mkv", "-map 0:s:m:language:spa -c copy -f srt", "00:00:01,000 --> 00:00:02,000", `<font color="#ff0000">Mañana</font>`)
 		if info, err := os.Stat(r.at("out/Film.mkv")); err != nil || !info.ModTime().Equal(recorded) {
 			t.Errorf("got %v, %v, want the date of the source", info, err)
