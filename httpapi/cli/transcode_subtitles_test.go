@@ -29,7 +29,8 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 	suite.Slow(t)
 	const (
 		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
-		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize, PrimaryColour\nStyle: Sign,60,&H00FFFFFF\n\n[Events]\n" +
+		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize, PrimaryColour, ScaleX, ScaleY\nStyle: Sign,60,&H00FFFFFF,100,100\n\n" +
+			"[Events]\n" +
 			"Format: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\\pos(99,99)}Exit\n"
 	)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
@@ -65,8 +66,9 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 			t.Errorf("got %+v, want segments", job)
 		}
 		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana")
-		for i, light := range r.ffmpegOutput("burned.mp4", `-vf lut=y=16+219*gt(val\,128),scale=1:1:flags=area -pix_fmt gray -f rawvideo`) {
-			if (light > 0) != (i/24 == 14) {
+		frames := r.ffmpegOutput("burned.mp4", `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -pix_fmt gray -f rawvideo`)
+		for i := range 16 * 24 {
+			if light := slices.Max(frames[32*i : 32*i+32]); (light > 9) != (i/24 == 14) {
 				t.Fatalf("frame %d has the brightness %d, want text only in second 14", i, light)
 			}
 		}

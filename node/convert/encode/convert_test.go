@@ -210,9 +210,15 @@ func TestConvertToEveryVideoCodecOfEveryFormat(t *testing.T) {
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mp4", ffmpegtest.With(ffmpegtest.FilmArgs, "-preset", "ultrafast")...)
 	info := ffmpegtest.Probe(t, r, in)
+	tried := map[string]bool{}
 	for _, f := range spec.Formats() {
 		for _, c := range f.VideoCodecs {
+			again := tried[c.Name]
+			tried[c.Name] = true
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
+				if again {
+					suite.Long(t)
+				}
 				t.Parallel()
 				o := spec.Options{VideoCodec: c.Name}
 				if hasPreset(c.Options) {

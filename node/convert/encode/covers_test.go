@@ -26,6 +26,9 @@ func TestCoverIsKeptBetweenAllFormats(t *testing.T) {
 		}
 		for _, format := range []string{"mp3", "flac", "ogg", "m4a"} {
 			t.Run(from+" to "+format, func(t *testing.T) {
+				if from != "a.flac" && format != "mp3" {
+					suite.Long(t)
+				}
 				t.Parallel()
 				out := convert(t, r, Task{Params: ffmpeg.Params{Input: in, Info: info, Threads: 1}, Request: spectest.To(format, spec.Options{})})
 				s, ok := out.Cover()
