@@ -62,7 +62,8 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 		}
 
 		srt, ass := "--subtitle-file="+r.at("in/Film.es.srt"), "--subtitle-file="+r.at("in/Film.en.forced.ass")
-		if job := r.transcodeJob("in/Film.mkv", "burned.mp4", ass, srt, "--burn-subtitles", "file", "--preset", "veryslow"); job.Segments < 2 || job.Redone != "" {
+		job := r.transcodeJob("in/Film.mkv", "burned.mp4", ass, srt, "--burn-subtitles", "file", "--preset", "veryslow")
+		if job.Segments < 2 || job.Redone != "" {
 			t.Errorf("got %+v, want segments", job)
 		}
 		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana")

@@ -42,7 +42,8 @@ func (e *Encoder) checkSilence(ctx context.Context, a attempt, report *Report) e
 	if a.plan.Duration() > check.SilenceSeconds {
 		a.plan.To = a.plan.From + check.SilenceSeconds
 	}
-	input := slices.Concat(ffmpeg.GlobalArgs(1), []string{"-threads", "1"}, ffmpeg.OwnGuardArgs(container, ffmpeg.DemuxerList), []string{"-i", "file:" + a.Output})
+	input := slices.Concat(ffmpeg.GlobalArgs(1), []string{"-threads", "1"}, ffmpeg.OwnGuardArgs(container, ffmpeg.DemuxerList),
+		[]string{"-i", "file:" + a.Output})
 	made, err := e.hear(ctx, a, input, filled, report, func(i int) []string {
 		return []string{"-map", "0:a:" + strconv.Itoa(i), "-t", strconv.Itoa(check.SilenceSeconds + 2)}
 	})
@@ -76,7 +77,8 @@ func (e *Encoder) hear(ctx context.Context, a attempt, args []string, tracks []i
 	file := func(i int) string { return a.Output + ".heard" + strconv.Itoa(i) }
 	for _, i := range tracks {
 		defer os.Remove(file(i))
-		args = slices.Concat(args, pick(i), []string{"-ac", "1", "-ar", strconv.Itoa(check.SilenceRate), "-fs", strconv.Itoa(most), "-f", "f32le", "file:" + file(i)})
+		args = slices.Concat(args, pick(i), []string{"-ac", "1", "-ar", strconv.Itoa(check.SilenceRate),
+			"-fs", strconv.Itoa(most), "-f", "f32le", "file:" + file(i)})
 	}
 	a.MaxBytes = most
 	result, _, err := e.runner.Run(ctx, e.invocation(a, args), nil)

@@ -167,7 +167,8 @@ func withCleanAperture(film []byte, width, height, right, down int32) []byte {
 
 func TestCropInTheContainerIsAppliedOnceByEveryFFmpeg(t *testing.T) {
 	suite.Slow(t)
-	plain := ffmpegtest.Make(t, "in.mov", "-f", "lavfi", "-i", "color=gray:s=160x96:r=10:d=2,drawbox=60:30:40:20:white:fill", "-preset", "ultrafast", "-g", "10")
+	plain := ffmpegtest.Make(t, "in.mov", "-f", "lavfi", "-i", "color=gray:s=160x96:r=10:d=2,drawbox=60:30:40:20:white:fill",
+		"-preset", "ultrafast", "-g", "10")
 	cropped := func() []byte { return withCleanAperture(mediatest.Read(t, plain), 120, 80, 10, -2) } // 6:10:30:10
 	for _, row := range []struct {
 		name, in, crop string
@@ -187,7 +188,8 @@ func TestCropInTheContainerIsAppliedOnceByEveryFFmpeg(t *testing.T) {
 			r := ffmpegtest.Runner(t)
 			for _, out := range bothWays(t, r, row.in, spectest.To("mp4", spec.Options{Crop: row.crop, Preset: "ultrafast"})) {
 				film := ffmpegtest.Probe(t, r, out).Main()
-				if got := brightBox(t, out); got != row.want || image.Pt(film.Width, film.Height) != row.size || film.SampleAspect != 1 || film.Crop != [4]int{} {
+				if got := brightBox(t, out); got != row.want || image.Pt(film.Width, film.Height) != row.size ||
+					film.SampleAspect != 1 || film.Crop != [4]int{} {
 					t.Errorf("got %v in %s, want %v in %v", got, fmt.Sprint(film.Width, film.Height, film.SampleAspect, film.Crop), row.want, row.size)
 				}
 			}
@@ -200,14 +202,16 @@ func TestSubtitlesInWebVTTAreReadFromMatroska(t *testing.T) {
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	vtt := mediatest.Write(t, "s.vtt", []byte("WEBVTT\n\n00:00.500 --> 00:01.500 line:0\n<v Ana>Good &amp; <i>early</i>\nmorning\n"))
-	in := merged(t, "in.mkv", ffmpegtest.Make(t, "bare.mkv", "-f", "lavfi", "-i", "color=s=160x120:r=10:d=2", "-c:v", "mpeg4", "-g", "10"), "--language", "0:eng", vtt)
+	in := merged(t, "in.mkv", ffmpegtest.Make(t, "bare.mkv", "-f", "lavfi", "-i", "color=s=160x120:r=10:d=2", "-c:v", "mpeg4", "-g", "10"),
+		"--language", "0:eng", vtt)
 	for _, out := range bothWays(t, r, in, spectest.To("webm", spec.Options{VideoCodec: "vp8", Preset: "ultrafast"})) {
 		got := string(mediatest.Read(t, ffmpegtest.Make(t, "out.vtt", "-i", out, "-c:s", "copy")))
 		if want := "00:00.500 --> 00:01.500 line:0\nGood &amp; <i>early</i>\nmorning"; !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q in it", got, want)
 		}
 	}
-	if _, out, notes, err := notesOf(t, r, in, "mkv", spec.Options{Preset: "ultrafast"}); err != nil || !bytes.Contains(mediatest.Read(t, out), []byte("Good & <i>early")) {
+	if _, out, notes, err := notesOf(t, r, in, "mkv", spec.Options{Preset: "ultrafast"}); err != nil ||
+		!bytes.Contains(mediatest.Read(t, out), []byte("Good & <i>early")) {
 		t.Errorf("got %q, %v, want the text in MKV", notes, err)
 	}
 	if frames, _ := grey(t, r, convertedTo(t, r, in, "mp4", spec.Options{BurnSubtitles: "en"})); slices.Max(frames[10]) < 100 || slices.Max(frames[16]) > 50 {

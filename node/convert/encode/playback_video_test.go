@@ -171,7 +171,8 @@ func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
 		{"the same", part("320x256", "4:3", "1"), false, false},
 	} {
 		in := mediatest.Write(t, "in.ts", slices.Concat(first, row.then))
-		if shapes, _ := ffmpegtest.Command(t, "-i", in, "-vf", "showinfo", "-f", "null", "-").CombinedOutput(); row.above && !bytes.Contains(shapes, []byte("sar:64/45")) {
+		shapes, _ := ffmpegtest.Command(t, "-i", in, "-vf", "showinfo", "-f", "null", "-").CombinedOutput()
+		if row.above && !bytes.Contains(shapes, []byte("sar:64/45")) {
 			t.Log("FFmpeg 7 and later tell no filter that the shape of the pixels has changed, as docs/conversions.md says")
 			continue
 		}

@@ -211,7 +211,8 @@ func TestScanTypeIsJudgedFromTheWholeFilm(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
-	in := mediatest.Write(t, "in.ts", append(mediatest.Read(t, numberedFilm(t, "progressive", "a.ts", 0)), mediatest.Read(t, numberedFilm(t, "tff", "b.ts", 0))...))
+	in := mediatest.Write(t, "in.ts", append(mediatest.Read(t, numberedFilm(t, "progressive", "a.ts", 0)),
+		mediatest.Read(t, numberedFilm(t, "tff", "b.ts", 0))...))
 	p := scanned(t, in, "mkv", spec.Options{})
 	if p.Info.Main().Interlaced || p.Request.Options.ScanType != spec.Mixed {
 		t.Fatalf("got %q for %+v, want mixed for a film that begins progressive", p.Request.Options.ScanType, p.Info.Main())

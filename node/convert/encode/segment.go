@@ -61,7 +61,8 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		err = e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, m.Dir, &report)
 	}
 	if err == nil && !a.Trial {
-		err = e.checkFonts(ctx, a, m.Dir, media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}, &report)
+		shown := media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}
+		err = e.checkFonts(ctx, a, m.Dir, shown, &report)
 	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}

@@ -59,7 +59,8 @@ func TestScanTypeFollowsMostSamples(t *testing.T) {
 }
 
 func TestScanTypeTelecineIsRefusedForPAL(t *testing.T) {
-	err := New(spectest.To("mkv", spec.Options{ScanType: spec.Telecine}), videoIn(media.MPEGPS, media.Stream{Codec: "mpeg2video", Height: 576, FPS: 25})).Check()
+	pal := videoIn(media.MPEGPS, media.Stream{Codec: "mpeg2video", Height: 576, FPS: 25})
+	err := New(spectest.To("mkv", spec.Options{ScanType: spec.Telecine}), pal).Check()
 	if told, ok := err.(*spec.OptionError); !ok || told.Field != "options.scan_type" {
 		t.Errorf("got %v, want an error about the option", err)
 	}

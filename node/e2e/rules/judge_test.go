@@ -52,8 +52,9 @@ func factsOf(t *testing.T, file string) (facts []string) {
 		case s["codec_type"] == "audio":
 			add(s["index"], s["channels"], output(t, read+" -c copy -f md5 -"))
 		case s["codec_type"] == "data" && s["codec_tag_string"] != "tmcd" && s["codec_tag_string"] != "text":
-			read = strings.Replace(read, " -i ", " -advanced_editlist 0 -i ", 1) // as newer versions read an attached file
-			add(s["codec_tag_string"], output(t, read+" -copyts -c copy -bsf setts=duration=1 -f framemd5 -")) // the last duration is a guess
+			// Newer versions read an attached file without exact edit lists, and guess its last duration.
+			read = strings.Replace(read, " -i ", " -advanced_editlist 0 -i ", 1)
+			add(s["codec_tag_string"], output(t, read+" -copyts -c copy -bsf setts=duration=1 -f framemd5 -"))
 		case s["codec_type"] == "attachment":
 			attached := file + ".mov"
 			output(t, fmt.Sprint("ffmpeg -dump_attachment:", s["index"], " ", attached, " -i ", file, " -t 0 -f null -"))
