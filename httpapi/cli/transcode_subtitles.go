@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -59,6 +60,9 @@ func (s *subtitleFinder) list(dir string) []string {
 	return s.names[dir]
 }
 
+// sequel matches what follows the name of a film in that of its sequel: Film II.srt, or Film.2.1979.srt.
+var sequel = regexp.MustCompile(`^( (\d+|[IVX]+)\b|[._](\d|[IVX]+)[._](19|20)\d\d\b)`)
+
 // beside returns the subtitle files that are named after a film, also in the usual subfolders. images are those that are not text.
 func (s *subtitleFinder) beside(film string) (texts, images []string) {
 	dir, name := filepath.Split(film)
@@ -72,6 +76,9 @@ func (s *subtitleFinder) beside(film string) (texts, images []string) {
 			closer := func(other string) bool { // Film 2.srt is not for Film.mkv if there is Film 2.mkv
 				_, ok := sidecar.TrackOf(other, asText, false)
 				return ok && len(stem(other)) > len(stem(name))
+			}
+			if len(n) > len(stem(name)) && strings.EqualFold(n[:len(stem(name))], stem(name)) && sequel.MatchString(n[len(stem(name)):]) {
+				continue
 			}
 			_, isText := sidecar.TrackOf(name, n, apart)
 			ext := extensionOf(n)
@@ -106,7 +113,12 @@ func (f *transcodeFile) readSubtitles() (files []api.SubtitleFile, recipe string
 	if f.finder.external {
 		texts, images := f.finder.beside(f.from)
 		for _, path := range texts {
-			if !slices.ContainsFunc(paths, func(chosen string) bool { return realPath(chosen) == realPath(path) }) {
+			if slices.ContainsFunc(paths, func(chosen string) bool { return realPath(chosen) == realPath(path) }) {
+				continue
+			}
+			if isBlank(path) {
+				f.report.noticeOnce(path + " is left out: it is empty.")
+			} else {
 				paths = append(paths, path)
 			}
 		}
@@ -122,6 +134,15 @@ func (f *transcodeFile) readSubtitles() (files []api.SubtitleFile, recipe string
 		texts = append(texts, file.Name, fmt.Sprint(sha256.Sum256(file.Data)))
 	}
 	return files, digestOf(texts...), nil
+}
+
+// isBlank reports whether a file has at most a byte order mark and a few blank lines, as extractors write for a track without text.
+func isBlank(path string) bool {
+	if info, err := os.Stat(path); err != nil || info.Size() > 16 {
+		return false
+	}
+	data, err := os.ReadFile(path)
+	return err == nil && strings.Trim(string(data), "\ufeff\xff\xfe\x00 \r\n") == ""
 }
 
 func readSubtitleFiles(paths []string) (files []api.SubtitleFile, err error) {

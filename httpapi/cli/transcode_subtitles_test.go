@@ -15,6 +15,7 @@ import (
 func TestSubtitleFilesAreFoundBesideTheirFilm(t *testing.T) {
 	dir := t.TempDir() + "/"
 	for _, name := range []string{"Film.mkv", "Film.srt", "film.EN.forced.ass", "Film 2.mkv", "Film 2.srt", "Filmed.srt", "Film.de.sub", "Film.de.idx",
+		"Film III.srt", "Film.4.1985.en.srt",
 		"Film.fr.sub", "Film.sup", "._Film.srt", "Film.nfo", "Subs/Film.es.vtt", "Subs/English.srt", "Subs/Film/2_Italian.srt"} {
 		lays(t, dir+name, nil)
 	}
@@ -24,6 +25,9 @@ func TestSubtitleFilesAreFoundBesideTheirFilm(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+// brightPixels makes FFmpeg write 32 bytes for each frame, which say how much of each area is bright.
+const brightPixels = `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -fps_mode passthrough -pix_fmt gray -f rawvideo`
 
 func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 	suite.Slow(t)
@@ -38,6 +42,7 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 			strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=48000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
 		lays(t, r.at("in/Film.es.srt"), []byte(latin1))
 		lays(t, r.at("in/Film.en.forced.ass"), []byte(script))
+		lays(t, r.at("in/Film.de.forced.srt"), []byte("\ufeff\r\n"))
 		recorded := time.Date(2006, 7, 14, 12, 0, 0, 0, time.UTC)
 		if err := os.Chtimes(r.at("in/Film.mkv"), recorded, recorded); err != nil {
 			t.Fatal(err)
@@ -67,7 +72,7 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 			t.Errorf("got %+v, want segments", job)
 		}
 		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana")
-		frames := r.ffmpegOutput("burned.mp4", `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -pix_fmt gray -f rawvideo`)
+		frames := r.ffmpegOutput("burned.mp4", brightPixels)
 		for i := range 16 * 24 {
 			if light := slices.Max(frames[32*i : 32*i+32]); (light > 9) != (i/24 == 14) {
 				t.Fatalf("frame %d has the brightness %d, want text only in second 14", i, light)
@@ -97,4 +102,43 @@ func TestTranscodeTellsWhatItFoundInThePicture(t *testing.T) {
 			t.Errorf("got %d, %q, want notes about the telecine and the crop", code, said)
 		}
 	})
+}
+
+func TestSubtitleFilesKeepTheirTimesInMPEGStreams(t *testing.T) {
+	suite.Slow(t)
+	const film = "-f lavfi -i color=s=320x180:r=25 -f lavfi -i sine=r=48000 -c:v mpeg2video -b:v 1M -minrate 1M -maxrate 1M -bufsize 100k -c:a mp2 "
+	for name, parts := range map[string][]string{
+		"in.ts":      {"-t 16"},
+		"in.vob":     {"-t 16"},
+		"spliced.ts": {"-t 8", "-t 8 -mpegts_start_pid 512 -tables_version 1 -output_ts_offset 8"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "in.ts")
+			withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
+				var data []byte
+				for _, part := range parts {
+					data = append(data, mediatest.Read(t, ffmpegtest.Make(t, name, strings.Fields(film+part)...))...)
+				}
+				lays(t, r.at(name), data)
+				lays(t, r.at("a.srt"), []byte("1\n00:00:14,020 --> 00:00:15,020\nHOLA HOLA HOLA\n"))
+				srt := "--subtitle-file=" + r.at("a.srt")
+				job := r.transcodeJob(name, "out.mp4", srt, srt, "--burn-subtitles", "file", "--preset", "veryslow")
+				if (job.Segments > 1) != (len(parts) == 1) || job.Redone != "" {
+					t.Errorf("got %+v, want segments unless it is spliced", job)
+				}
+				if got := string(r.ffmpegOutput("out.mp4", "-map 0:s -f srt")); !strings.Contains(got, "00:00:14,0") {
+					t.Errorf("got %q, want a track with text in second 14", got)
+				}
+				var lit []int
+				for i, frame := range slices.Collect(slices.Chunk(r.ffmpegOutput("out.mp4", brightPixels), 32)) {
+					if slices.Max(frame) > 3 {
+						lit = append(lit, i)
+					}
+				}
+				if len(lit) != 25 || lit[0] < 350 || lit[0] > 352 {
+					t.Errorf("got text in the frames %v, want 25 from 351", lit)
+				}
+			})
+		})
+	}
 }

@@ -56,7 +56,7 @@ func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *
 	}
 	film := info.MainVideo()
 	if film != nil && info.Container.IsRawVideo() && film.FPS > 0 { // it has no timestamps
-		last.OutTime = float64(last.Frame) / film.FPS
+		last.OutTime = max(last.OutTime, float64(last.Frame)/film.FPS) // repeated fields make it longer
 	}
 	if err != nil || !res.ok || last.OutTime <= 0 {
 		r.log.DebugContext(ctx, "duration cannot be measured", "err", err, "stderr", LogText(res.stderr, p.Inputs()...))

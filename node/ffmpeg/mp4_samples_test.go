@@ -56,6 +56,9 @@ func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 			if mediatest.Near(got.Length, want.Length, 1e-6) { // in which ffprobe tells it
 				want.Length = got.Length
 			}
+			if !ffmpegtest.IsVersion5() && mediatest.Near(got.Length, want.Length, 0.002) { // from the tracks, not in milliseconds from the header
+				want.Length = got.Length
+			}
 			for i, s := range want.Streams {
 				want.Streams[i].Codec = ""
 				const frame = 0.022 // ffprobe may take the last one of a sound for a full one

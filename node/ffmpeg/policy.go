@@ -33,7 +33,7 @@ const (
 	MaxRatio      = 20.0   // between the sides
 	maxAspect     = 10.0   // of a pixel
 	maxFPS        = 1000.0 // of slow motion
-	minSampleRate = 4000
+	minSampleRate = 1000
 	MaxChannels   = 8
 )
 

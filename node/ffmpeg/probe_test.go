@@ -121,7 +121,7 @@ func TestProbeRefusesByPolicy(t *testing.T) {
 	}{
 		{ffmpegtest.Make(t, "magic.avi", ffmpegtest.With(ffmpegtest.FilmArgs, "-c:v", "magicyuv", "-an")...), "codec magicyuv"},
 		{ffmpegtest.Make(t, "wide.mkv", "-f", "lavfi", "-i", "color=size=2000x20:rate=5:duration=1", "-c:v", "ffv1"), "20 times"},
-		{ffmpegtest.Make(t, "fast.avi", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=500:duration=0.2"), "frames per second"},
+		{ffmpegtest.Make(t, "fast.mov", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=2000:duration=0.2"), "frames per second"},
 		{ffmpegtest.Make(t, "sar.mp4", "-f", "lavfi", "-i", "color=size=64x64:rate=5:duration=1,setsar=20/1"), "stretch"},
 		{mediatest.Write(t, "slow.wav", slowWAV), ""},
 		{ffmpegtest.Make(t, "gap.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=1:duration=2,setpts=PTS*100000"), "hours"},

@@ -235,7 +235,8 @@ var symptoms = []struct {
 	{"No space left on device", DiskFull, msgDiskFull},
 	{"Disk quota exceeded", DiskFull, msgDiskFull},
 	{"Cannot allocate memory", Memory, "The conversion needs more memory than allowed."},
-	{"failed to map segment", Memory, "The conversion needs more memory than allowed."}, // from the dynamic linker
+	{"failed to map segment", Memory, "The conversion needs more memory than allowed."},      // from the dynamic linker
+	{"cannot map zero-fill pages", Memory, "The conversion needs more memory than allowed."}, // likewise
 	{"malloc", Memory, "The conversion needs more memory than allowed."},
 	{"Permission denied", Busy, msgHindered},
 	{"Too many open files", Busy, msgHindered},
@@ -248,6 +249,8 @@ var symptoms = []struct {
 	{"matches no streams", Damaged, ""},
 	{"not on whitelist", Refused, "The file uses a codec that malla does not decode."}, // last, because it is also logged for unused streams
 }
+
+var loaderLacksMemory = regexp.MustCompile("failed to map segment|cannot map zero-fill pages|allocate memory")
 
 // crashes reports whether state names a signal that a program causes itself.
 func crashes(state string) bool {
@@ -268,7 +271,7 @@ func failure(res outcome, log string, last Progress, cpu time.Duration) error {
 		return &Error{Kind: TooLarge, Msg: "The output would be larger than allowed.", Log: log}
 	case res.state == "signal: killed":
 		return &Error{Kind: Memory, Msg: "The system stopped the conversion, probably because it ran out of memory.", Log: log}
-	case res.unstarted() && !strings.Contains(res.stderr, "failed to map segment") && !strings.Contains(res.stderr, "allocate memory"):
+	case res.unstarted() && !loaderLacksMemory.MatchString(res.stderr):
 		return unstartedError(log)
 	case res.signaled() && !crashes(res.state): // for example by a service manager that stops the node
 		return &Error{Kind: Busy, Msg: msgHindered, Log: res.state + "\n" + log}

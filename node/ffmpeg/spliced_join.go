@@ -32,7 +32,10 @@ func (r *Runner) WithJoinedInput(ctx context.Context, p Params) (_ Params, done 
 		info.SetMeasuredDuration(want) // so that the check reports what could not be decoded
 	}
 	for _, s := range p.Info.Streams { // the notes must name what joining left out
-		if !s.IsVideo() && !s.IsAudio() && !s.IsBitmap() && !s.Cover {
+		if s.IsFile() {
+			s.Start = info.Main().Start
+			info.Streams = append(info.Streams, s)
+		} else if !s.IsVideo() && !s.IsAudio() && !s.IsBitmap() && !s.Cover {
 			s.Index, s.Start = len(info.Streams), 0
 			info.Streams = append(info.Streams, s)
 		}

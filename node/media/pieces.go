@@ -24,7 +24,7 @@ var ErrPieces = errors.New("too many pieces")
 // IsSpliced reports whether the file must be split and joined before FFmpeg can read all of it. Where
 // traits are not stored, it still does so if FFmpeg would not find one of the tracks.
 func (i Info) IsSpliced() bool {
-	return slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Spliced || s.Index >= MaxStreams && i.Container == MPEGTS })
+	return slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Spliced || s.Index >= MaxStreams && !s.IsFile() && i.Container == MPEGTS })
 }
 
 // SetJoinedTracks describes a spliced file by the tracks that its pieces form.

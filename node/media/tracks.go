@@ -84,8 +84,8 @@ func (i Info) NeedsStream() bool {
 	})
 }
 
-// FirstFileTrack is the index of the first track that stands for a subtitle file beside the video. No real stream has it.
-const FirstFileTrack = 100
+// FirstFileTrack is the index of the first track that stands for a subtitle file beside the video. No real or joined stream has it.
+const FirstFileTrack = 2 * MaxStreams
 
 // IsFile reports whether s stands for a subtitle file.
 func (s Stream) IsFile() bool { return s.Index >= FirstFileTrack && s.Index < CaptionTrack.Index }

@@ -36,7 +36,7 @@ func chapterList(all []ffmpeg.Chapter, zero, length float64, gapless bool) strin
 			b.WriteString("title=\n")
 		}
 		for _, name := range slices.Sorted(maps.Keys(tags)) {
-			fmt.Fprintf(&b, "%s=%s\n", strings.TrimLeft(metadataEscaper.Replace(name), "["), metadataEscaper.Replace(tags[name]))
+			fmt.Fprintf(&b, "%s=%s\n", strings.TrimLeft(metadataEscaper.Replace(name), "["), metadataValue(tags[name]))
 		}
 	}
 	slices.SortStableFunc(all, func(a, b ffmpeg.Chapter) int { return cmp.Compare(a.Start.Number(), b.Start.Number()) })

@@ -3,6 +3,7 @@ package encode
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"malla/node/convert/spec"
@@ -48,6 +49,15 @@ func TestChaptersKeepTheirTimesAndAreNeverEmpty(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestChaptersWithABackslashAtTheEndOfATitleStayApart(t *testing.T) {
+	all := []ffmpeg.Chapter{{Start: "0", End: "1", Tags: map[string]string{"title": `C:\`}}, {Start: "1", End: "2", Tags: map[string]string{"title": "b"}}}
+	list := mediatest.Write(t, "list", []byte(";FFMETADATA1\n"+chapterList(all, 0, 0, true)))
+	out, err := ffmpegtest.Command(t, "-v", "error", "-i", list, "-f", "ffmetadata", "-").Output()
+	if err != nil || strings.Count(string(out), "[CHAPTER]\nTIMEBASE") != 2 || !strings.Contains(string(out), "title=C:\\\\ \n[CHAPTER]") {
+		t.Errorf("got %s, %v, want two chapters", out, err)
 	}
 }
 

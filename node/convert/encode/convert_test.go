@@ -99,6 +99,7 @@ func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
 		{"96 kHz 24 bit", []string{"-ar", "96000", "-c:a", "pcm_s24le"}, []string{"mp3"}},
 		{"192 kHz mono", []string{"-ar", "192000"}, append(lossy, "flac")},
 		{"384 kHz mono", []string{"-ar", "384000"}, []string{"ogg", "flac"}},
+		{"1 kHz mono", []string{"-ar", "1000"}, []string{"flac", "m4a"}},
 		{"4 kHz mono", []string{"-ar", "4000"}, append(lossy, "flac")},
 	}
 	for _, row := range rows {

@@ -82,6 +82,7 @@ func TestFontsOfEveryTypeStayInMatroska(t *testing.T) {
 func TestCoversGiveWayToTheRequestedSize(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
+	ffmpegtest.NeedEncoders(t, []string{"libwebp"})
 	r, mp3 := ffmpegtest.Runner(t), mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))
 	cover := mediatest.Read(t, ffmpegtest.Make(t, "a.webp", "-f", "lavfi", "-i", "color=gray:size=640x640,noise=alls=100", "-frames:v", "1"))
 	in := mediatest.Write(t, "in", append(mediatest.ID3Tag(3, 0,

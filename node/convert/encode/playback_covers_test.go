@@ -22,6 +22,7 @@ import (
 func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
+	ffmpegtest.NeedEncoders(t, []string{"libwebp"})
 	r := ffmpegtest.Runner(t)
 	picture := func(name, filter string) []byte { // white at the top left
 		return mediatest.Read(t, ffmpegtest.Make(t, name, "-f", "lavfi", "-i", "color=white:size=32x16,pad=64:32"+filter, "-frames:v", "1"))

@@ -221,3 +221,32 @@ func TestScanTypeIsJudgedFromTheWholeFilm(t *testing.T) {
 		t.Errorf("got %.1f of %.1f stripes, want a third at most", stripes(t, r, p.Output), stripes(t, r, in))
 	}
 }
+
+func TestScanTypeSeesThroughGrain(t *testing.T) {
+	suite.Slow(t)
+	const picture = "testsrc2=s=320x240:d=2:r=%s,scroll=h=0.005,gblur=sigma=1,noise=c0s=14:c0f=t%s"
+	for name, row := range map[string]struct{ rate, filter, want string }{
+		"progressive": {"30000/1001", "", ""},
+		"interlaced":  {"60000/1001", ",interlace=lowpass=0", spec.TopFieldFirst},
+		"telecined":   {"24000/1001", ",telecine", spec.Telecine},
+	} {
+		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "progressive")
+			t.Parallel()
+			in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", fmt.Sprintf(picture, row.rate, row.filter), "-r", "30000/1001", "-q:v", "2")
+			if got := scanned(t, in, "mkv", spec.Options{}).Request.Options.ScanType; got != row.want {
+				t.Errorf("got %q, want %q", got, row.want)
+			}
+		})
+	}
+}
+
+func TestScanTypeOfBareSoftTelecineKeepsItsLength(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	bare := ffmpegtest.Make(t, "bare.m2v", "-f", "lavfi", "-i", "testsrc2=s=160x96:r=24000/1001:d=10")
+	p := scanned(t, mediatest.Write(t, "soft.m2v", withPulldown(mediatest.Read(t, bare))), "mp4", spec.Options{})
+	if out := convert(t, ffmpegtest.Runner(t), p); !mediatest.Near(out.Duration, 10, 0.1) || p.Request.Options.ScanType != spec.Telecine {
+		t.Errorf("got %v s of the type %q, want 10 s of telecine", out.Duration, p.Request.Options.ScanType)
+	}
+}

@@ -24,6 +24,14 @@ func (a attempt) tagsFile() string { return a.Output + ".tags" }
 
 var metadataEscaper = strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n", "\r", "\\\r")
 
+// metadataValue escapes a value for ffmetadata. FFmpeg would take a backslash at its end to continue the line.
+func metadataValue(text string) string {
+	if strings.HasSuffix(text, `\`) {
+		text += " "
+	}
+	return metadataEscaper.Replace(text)
+}
+
 // knownTags returns the input's [songTags] or [videoTags], and malla's list of chapters, in ffmetadata format,
 // or "" if there are none or the output cannot store tags.
 func (a attempt) knownTags() string {
@@ -43,7 +51,7 @@ func (a attempt) knownTags() string {
 			if total := a.read.tags.Get(name + "_total"); total != "" && a.Info.Kind == media.Audio && !strings.Contains(value, "/") {
 				value += "/" + total
 			}
-			fmt.Fprintf(&b, "%s=%s\n", name, metadataEscaper.Replace(value))
+			fmt.Fprintf(&b, "%s=%s\n", name, metadataValue(value))
 		}
 	}
 	if b.WriteString(a.read.chapters); b.Len() == 0 {

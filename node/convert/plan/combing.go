@@ -41,3 +41,25 @@ func combingOf(top, bottom []byte, width int) (c combing) {
 	c.sum = float64(sum)
 	return c
 }
+
+// followEachOther reports whether a frame's own fields are as far apart in time as those of near, and those of far are farther.
+// That is so in interlaced video. Grain and fine patterns comb too, but alike in near and far.
+func followEachOther(own, near, far combing) bool {
+	lead := far.sum - near.sum
+	return lead > 0.02*near.sum && near.sum-own.sum < lead && own.sum-near.sum < lead/2
+}
+
+// fieldChange returns how much the even (0) or odd (1) lines of two frames differ. It compares runs of pixels, in which noise cancels out.
+func fieldChange(a, b []byte, width, field int) (sum int64) {
+	const run = 8
+	for line := field * width; line < len(a); line += 2 * width {
+		for at := line; at+run <= line+width; at += run {
+			var change int64
+			for i := at; i < at+run; i++ {
+				change += int64(a[i]) - int64(b[i])
+			}
+			sum += change * change
+		}
+	}
+	return sum
+}

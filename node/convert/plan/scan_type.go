@@ -24,7 +24,7 @@ func (v Video) SuggestsFields() bool {
 // NeedsScanType reports whether the conversion should begin with [Plan.ScanSamples].
 func (p Plan) NeedsScanType() bool {
 	v, film := p.Video, p.Video.Source
-	if !p.EncodesVideo() || v.ScanType != spec.ScanAuto {
+	if !p.EncodesVideo() || v.ScanType != spec.ScanAuto || v.Deinterlace == spec.DeinterlaceNever {
 		return false
 	}
 	broadcast := (film.Codec == "h264" || film.Codec == "vc1") &&
@@ -73,8 +73,7 @@ const (
 	scanStill       Scan = iota // it has too little motion to tell
 	scanProgressive             // each frame is a new, whole picture
 	scanShifted                 // the fields of each picture are in two frames
-	scanInterlaced              // each field is a new picture, and their order is unclear
-	scanTopFirst
+	scanTopFirst                // each field is a new picture
 	scanBottomFirst
 	scanHardTelecine
 	scanSoftTelecine
@@ -85,30 +84,31 @@ func JudgeScan(frames [][]byte, width int, times []float64) Scan {
 	if isSoftTelecine(times) {
 		return scanSoftTelecine
 	}
-	var whole, shifted, interlaced int
-	var topFirst, bottomFirst float64
+	if repeatsFields(frames, width) {
+		return scanHardTelecine
+	}
+	var whole, shifted, topFirst, bottomFirst int
 	for i := 1; i < len(frames); i++ {
 		own := combingOf(frames[i], frames[i], width)
 		top, bottom := combingOf(frames[i], frames[i-1], width), combingOf(frames[i-1], frames[i], width)
 		peaks := []int{own.peak, top.peak, bottom.peak}
 		switch sort.Ints(peaks); {
 		case peaks[1] < visibleCombing:
-		case 3*peaks[0] > peaks[1]: // no two fields fit together
-			interlaced, topFirst, bottomFirst = interlaced+1, topFirst+bottom.sum, bottomFirst+top.sum
-		case peaks[0] == own.peak:
+		case 3*peaks[0] <= peaks[1] && peaks[0] == own.peak:
 			whole++
-		default:
+		case 3*peaks[0] <= peaks[1]:
 			shifted++
+		case followEachOther(own, top, bottom):
+			topFirst++
+		case followEachOther(own, bottom, top):
+			bottomFirst++
 		}
 	}
-	const clearly = 1.05
 	switch n := len(frames) - 1; {
-	case interlaced >= 3 && interlaced > whole+shifted && topFirst > clearly*bottomFirst:
+	case topFirst >= 3 && topFirst > whole+shifted+3*bottomFirst:
 		return scanTopFirst
-	case interlaced >= 3 && interlaced > whole+shifted && bottomFirst > clearly*topFirst:
+	case bottomFirst >= 3 && bottomFirst > whole+shifted+3*topFirst:
 		return scanBottomFirst
-	case interlaced >= 3 && interlaced > whole+shifted:
-		return scanInterlaced
 	case shifted >= 3 && 2*shifted > n:
 		return scanShifted
 	case shifted >= 3:
@@ -117,6 +117,32 @@ func JudgeScan(frames [][]byte, width int, times []float64) Scan {
 		return scanProgressive
 	}
 	return scanStill
+}
+
+// repeatsFields reports whether every fifth top field, and two frames from it every fifth bottom field, is much like the one
+// before. Grain hides the combing of telecine, but is repeated with the field.
+func repeatsFields(frames [][]byte, width int) bool {
+	const cycle = 5
+	if len(frames) < ScanFrames {
+		return false
+	}
+	var phases [2]int
+	for field := range phases {
+		for start := 1; start+cycle <= ScanFrames; start += cycle {
+			var changes []int64
+			for i := start; i < start+cycle; i++ {
+				changes = append(changes, fieldChange(frames[i-1], frames[i], width, field))
+			}
+			sorted := slices.Sorted(slices.Values(changes))
+			phase := slices.Index(changes, sorted[0])
+			if 4*sorted[0] >= 3*sorted[1] || start > 1 && phase != phases[field] {
+				return false
+			}
+			phases[field] = phase
+		}
+	}
+	apart := (phases[0] - phases[1] + cycle) % cycle
+	return apart == 2 || apart == 3
 }
 
 // isSoftTelecine reports whether frames last two and three fields of NTSC in turn.
@@ -137,14 +163,15 @@ func (p Plan) WithScans(scans []Scan) spec.Request {
 	count := func(kinds ...Scan) int {
 		return len(slices.DeleteFunc(slices.Clone(scans), func(s Scan) bool { return !slices.Contains(kinds, s) }))
 	}
-	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanInterlaced, scanTopFirst, scanBottomFirst)
+	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanTopFirst, scanBottomFirst)
 	others, r := count(scanProgressive, scanShifted), p.Request
-	outweighs := 4                             // a logo or the credits may be video
-	if p.Video.FPS != 0 && p.Video.FPS <= 25 { // which loses pictures at that rate anyway
-		outweighs = 1
+	// A logo or the credits may be video, and so may samples that show nothing. A low rate loses pictures of those anyway.
+	isFilm := film >= 4*(video+others) && 2*film > len(scans)
+	if p.Video.FPS != 0 && p.Video.FPS <= 25 {
+		isFilm = film > 0 && film >= video+others
 	}
 	switch {
-	case film > 0 && film >= outweighs*(video+others) && p.Video.mayBeTelecined():
+	case isFilm && p.Video.mayBeTelecined():
 		r.Video.ScanType = spec.Telecine
 	case video+count(scanShifted, scanHardTelecine) == 0:
 		return r

@@ -70,7 +70,7 @@ func wholeBecause(s splitter, rules []func(splitter) string) string {
 // reason wins.
 var earlyRules = []func(splitter) string{
 	func(s splitter) string {
-		_, burns := burnedTrack(s.plan)
+		burned, burns := burnedTrack(s.plan)
 		switch p := s.plan; {
 		case s.plan.Tracks.Copied().Film:
 			return "The video is copied without encoding."
@@ -84,7 +84,7 @@ var earlyRules = []func(splitter) string{
 			return inOnePiece + "It has closed captions but no audio."
 		case p.Format.Container == media.Matroska && len(s.plan.Tracks.Sounds()) == 0 && len(s.plan.Tracks.Subtitles()) > 0 && p.IsTrimmed(): // likewise
 			return inOnePiece + "It is trimmed, and has subtitles but no audio."
-		case burns && s.plan.Input.Container.IsMPEG():
+		case burns && !burned.IsFile() && s.plan.Input.Container.IsMPEG():
 			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
 		case p.Format.Container == media.Matroska && s.plan.Tracks.HasNonVideo() && len(s.plan.Tracks.Sounds())+len(s.plan.Tracks.Subtitles()) == 0:
 			return inOnePiece + "It has attached files but no audio." // FFmpeg cannot read Matroska without tracks

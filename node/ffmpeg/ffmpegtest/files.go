@@ -172,10 +172,15 @@ func Film(t testing.TB) string {
 		[]string{"-pix_fmt", "yuv420p", "-color_range", "tv", "-c:v", "libx264", "-c:a", "aac", "-b:a", "128k", "-movflags", "+faststart"})...)
 }
 
-// NeedEncoders skips the test if its input needs Theora, which malla only reads, and this FFmpeg cannot write it.
+// NeedEncoders skips the test if its input needs Theora or WebP, which malla only reads, and this FFmpeg cannot write that.
 func NeedEncoders(t testing.TB, args []string) {
 	t.Helper()
-	if slices.Contains(args, "libtheora") && !Runner(t).Has("libtheora") {
-		t.Skip("this FFmpeg has no libtheora")
+	for _, name := range []string{"libtheora", "libwebp"} {
+		if !slices.Contains(args, name) {
+			continue
+		}
+		if all, _ := Command(t, "-v", "error", "-encoders").Output(); !strings.Contains(string(all), " "+name+" ") {
+			t.Skip("this FFmpeg has no " + name)
+		}
 	}
 }

@@ -74,7 +74,7 @@ func CheckSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
 		return true
 	}
 	// newer releases add the ID3 chunk, as malla does
-	if tools, _ := Tools(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") {
+	if got.Container == media.WAV && !IsVersion5() {
 		mediafile.AddMissingTags(bytes.NewReader(data), int64(len(data)), &got)
 		mediafile.AddMissingTags(bytes.NewReader(data), int64(len(data)), &want)
 	}
@@ -84,12 +84,17 @@ func CheckSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
 	return true
 }
 
+// IsVersion5 reports whether the tests run with FFmpeg 5.
+func IsVersion5() bool {
+	tools, _ := Tools()
+	return strings.HasPrefix(tools.Version, "5.")
+}
+
 // likeOld is what FFmpeg 5 says, where newer ones say more or otherwise: what an encoder
 // has added to an MP3 does not count from 9 on, and may count in an M4A with a damaged edit list. The layout of a
-// WAV is guessed, and its ID3 tags override the others.
+// WAV is guessed, and its ID3 tags override the others. FFmpeg 7 does not round an MP4's duration to milliseconds.
 func likeOld(got, want media.Info) media.Info {
-	tools, _ := Tools()
-	if strings.HasPrefix(tools.Version, "5.") || len(got.Streams) != len(want.Streams) {
+	if IsVersion5() || len(got.Streams) != len(want.Streams) {
 		return want
 	}
 	want.Streams = slices.Clone(want.Streams)
@@ -97,7 +102,8 @@ func likeOld(got, want media.Info) media.Info {
 		want.Tags = got.Tags
 	}
 	added := (got.Duration - want.Duration) * float64(want.Streams[0].SampleRate)
-	if got.Container == media.MP3 && added > 0 && added < 3*1152 || got.Container == media.MOV && math.Round(added) == -1024 {
+	if got.Container == media.MP3 && added > 0 && added < 3*1152 ||
+		got.Container == media.MOV && (math.Round(added) == -1024 || math.Abs(got.Duration-want.Duration) < 0.002) {
 		want.Duration, want.BitRate = got.Duration, got.BitRate
 		for i := range want.Streams {
 			want.Streams[i].Duration = got.Streams[i].Duration
