@@ -56,13 +56,10 @@ func probeArgs(path string, c media.Container) []string {
 }
 
 // measureArgs returns the arguments for an ffmpeg that measures the duration and writes nothing.
-func measureArgs(p Params, decode bool) []string {
+func measureArgs(p Params, tracks []media.Stream, decode bool) []string {
 	info := p.Info
 	args := slices.Concat(GlobalArgs(1), []string{"-threads", "1"}, DiscontinuityArgs(info), p.GuardArgs(), []string{"-i", p.Source()})
-	if s, ok := info.Video(); ok {
-		args = append(args, "-map", StreamSpec(s))
-	}
-	if s, ok := info.Audio(); ok {
+	for _, s := range tracks {
 		args = append(args, "-map", StreamSpec(s))
 	}
 	if decode {

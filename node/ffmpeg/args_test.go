@@ -19,7 +19,7 @@ func everyCall() map[string][]string {
 	for input, info := range plantest.Files() {
 		calls["probe "+input] = ffmpeg.ProbeArgs("/job/in", info.Container)
 		calls["probe chapters of "+input] = ffmpeg.ChapterArgs(ffmpeg.Params{Input: "/job/in", Info: info})
-		calls["measure "+input] = ffmpeg.MeasureArgs(ffmpeg.Params{Input: "/job/in", Info: info}, false)
+		calls["measure "+input] = ffmpeg.MeasureArgs(ffmpeg.Params{Input: "/job/in", Info: info}, ffmpeg.MainTracks(info), false)
 		if film, ok := info.Video(); ok {
 			calls["probe packets of "+input] = ffmpeg.PacketArgs("/job/in", info.Container, film.Index)
 		}

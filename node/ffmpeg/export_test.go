@@ -16,6 +16,7 @@ var (
 	ProbeArgs        = probeArgs
 	ChapterArgs      = chapterArgs
 	MeasureArgs      = measureArgs
+	MainTracks       = mainTracks
 	PacketArgs       = packetArgs
 	TimesArgs        = timesArgs
 	ReadTimes        = readTimes

@@ -37,19 +37,45 @@ func (r *Runner) Remeasure(ctx context.Context, p Params) (info media.Info, ok b
 	return info, ok, err
 }
 
+// mainTracks returns the video and the audio that decide the duration.
+func mainTracks(info media.Info) (tracks []media.Stream) {
+	if s, ok := info.Video(); ok {
+		tracks = append(tracks, s)
+	}
+	if s, ok := info.Audio(); ok {
+		tracks = append(tracks, s)
+	}
+	return tracks
+}
+
 // measureInput sets the duration in info, if it can be measured. clean reports that FFmpeg had no complaint.
 func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *media.Info) (clean bool, _ error) {
 	var last Progress
 	limits := r.ReadLimits(info.Size, Quick)
-	res, err := examine(ctx, p.Input, limits, func() (outcome, error) {
+	tracks := mainTracks(p.Info)
+	atOnce := max(1, len(tracks))
+	if r.tools.dialect.trails {
+		atOnce = 1
+	}
+	res, err := examine(ctx, p.Input, limits, func() (res outcome, err error) {
 		last = Progress{}
-		return runChild(ctx, child{
-			path:   r.tools.FFmpeg,
-			launch: r.tools.launch(),
-			args:   measureArgs(p, decode),
-			stdout: &progressReader{report: func(p Progress) { last = p }},
-			limits: limits,
-		})
+		complaints := ""
+		for some := range slices.Chunk(tracks, atOnce) {
+			var own Progress
+			res, err = runChild(ctx, child{
+				path:   r.tools.FFmpeg,
+				launch: r.tools.launch(),
+				args:   measureArgs(p, some, decode),
+				stdout: &progressReader{report: func(p Progress) { own = p }},
+				limits: limits,
+			})
+			if err != nil || !res.ok {
+				return res, err
+			}
+			last.OutTime, last.Frame, complaints = max(last.OutTime, own.OutTime), max(last.Frame, own.Frame), complaints+res.stderr
+		}
+		res.stderr = complaints
+		return res, nil
 	})
 	if err != nil && !errors.Is(err, errWall) {
 		return false, err
@@ -73,16 +99,27 @@ func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *
 func (r *Runner) measureRate(ctx context.Context, path string, info *media.Info) error {
 	const packets, reordered = 200, 16
 	film := info.MainVideo()
-	if film == nil || !film.WrongRate || info.Duration <= 0 && film.FPS == 0 { // [Runner.measure] will find it
+	if film == nil {
+		return nil
+	}
+	raw := info.Container.IsRawVideo() && film.FPS == 25                // which FFmpeg 7 and later say of all such files
+	if !raw && !film.WrongRate || info.Duration <= 0 && film.FPS == 0 { // [Runner.measure] will find it
 		return nil
 	}
 	var times []float64
-	args := []string{"-select_streams", strconv.Itoa(film.Index), "-read_intervals", "%+#" + strconv.Itoa(packets), "-show_entries", "packet=pts_time,dts_time"}
+	entries, byDuration := "packet=pts_time,dts_time", raw && info.Container != media.MPEG4
+	if byDuration {
+		entries = "packet=duration_time"
+	}
+	args := []string{"-select_streams", strconv.Itoa(film.Index), "-read_intervals", "%+#" + strconv.Itoa(packets), "-show_entries", entries}
 	_, err := r.ProbeRows(ctx, Params{Input: path, Info: *info}, args, func() func([]string) error {
 		times = nil
 		return func(f []string) error {
 			for _, text := range f[1:min(3, len(f))] {
 				if at, err := strconv.ParseFloat(text, 64); err == nil && f[0] == "packet" {
+					if byDuration && len(times) > 0 {
+						at += times[len(times)-1]
+					}
 					times = append(times, at)
 					break
 				}
@@ -97,7 +134,7 @@ func (r *Runner) measureRate(ctx context.Context, path string, info *media.Info)
 	if n := len(times) - 1; n > 0 && times[n] > times[0] {
 		measured = float64(n) / (times[n] - times[0])
 	}
-	if math.Abs(measured-film.FPS) < 0.2*film.FPS { // slow motion
+	if raw && measured == 0 || !raw && math.Abs(measured-film.FPS) < 0.2*film.FPS { // slow motion
 		film.WrongRate = false
 	} else {
 		film.FPS = math.Round(1000*measured) / 1000

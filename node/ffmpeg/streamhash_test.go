@@ -98,7 +98,7 @@ func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
 	video := []string{"-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=4"}
 	for ending, more := range map[string][]string{
 		"wav": nil, "aiff": nil, "caf": nil, "mp3": nil, "flac": nil, "m4a": nil, "ogg": nil, "opus": nil, "wv": nil, "wma": nil, "mp4": video,
-		"mkv": append(video, "-c:a", "flac"), // newer versions move Vorbis by its delay when they copy it
+		"mkv": append(video, "-c:a", "pcm_s16le"), // newer versions change the times of packed audio when they copy it
 	} {
 		record := func(frequency string) string {
 			return ffmpegtest.Make(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=4:f=" + frequency}, more...)...)

@@ -73,7 +73,7 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if asking.Wait(); err != nil {
 		return Tools{}, err
 	}
-	t.Version, t.dialect.crops = parseVersion(out), appliesCrops(out)
+	t.Version, t.dialect = parseVersion(out), t.dialect.withVersion(out)
 	if tooOld(t.Version) {
 		return Tools{}, fmt.Errorf("%w: version %s is too old, install %d.%d or newer", ErrMissing, t.Version, oldestMajor, oldestMinor)
 	}

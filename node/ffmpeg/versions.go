@@ -47,6 +47,7 @@ type dialect struct {
 	useVsync bool // -vsync
 	useDemux bool // demux
 	crops    bool // it applies the crop in a container, unless it is told not to
+	trails   bool // its progress ends where the shortest track does
 }
 
 // dialectOf detects the dialect by trying the newest names on a dummy frame and reading ffmpeg's
@@ -69,11 +70,15 @@ func dialectOf(ctx context.Context, t Tools) (dialect, error) {
 
 var formatVersion = regexp.MustCompile(`(?m)^libavformat +(\d+)\. *(\d+)`)
 
-// appliesCrops reports whether the output of -version is that of FFmpeg 7.1 or later. All nodes must see the same frames,
-// so malla crops them itself.
-func appliesCrops(version string) bool {
-	m := formatVersion.FindStringSubmatch(version)
-	return m != nil && 1000*media.Text(m[1]).Number()+media.Text(m[2]).Number() >= 61_007
+// withVersion adds what only the output of -version shows.
+func (d dialect) withVersion(text string) dialect {
+	const ffmpeg70, ffmpeg71, ffmpeg9 = 61_000, 61_007, 63_000
+	if m := formatVersion.FindStringSubmatch(text); m != nil {
+		version := 1000*media.Text(m[1]).Number() + media.Text(m[2]).Number()
+		d.crops = version >= ffmpeg71 // all nodes must see the same frames, so malla crops them itself
+		d.trails = version >= ffmpeg70 && version < ffmpeg9
+	}
+	return d
 }
 
 // lavfiArgs returns the first arguments for an ffmpeg that reads no file and logs only errors.

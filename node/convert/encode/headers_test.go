@@ -218,3 +218,14 @@ func TestSubtitlesInWebVTTAreReadFromMatroska(t *testing.T) {
 		t.Error("got no text at 1.0 s, or some at 1.6 s")
 	}
 }
+
+func TestHeadersOfBareVideoGiveItsRateAndLength(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	for _, muxer := range suite.Rows(2, []string{"h264", "mpeg2video", "m4v", "hevc"}) {
+		in := ffmpegtest.Make(t, "in", "-f", "lavfi", "-i", "color=s=64x64:r=30000/1001:d=4", "-f", muxer)
+		if info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), in); !mediatest.Near(info.Main().FPS, 29.97, 0.01) || !mediatest.Near(info.Duration, 4, 0.05) {
+			t.Errorf("%s: got %v frames per second for %v s, want 29.97 for 4", muxer, info.Main().FPS, info.Duration)
+		}
+	}
+}

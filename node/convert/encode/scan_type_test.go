@@ -112,7 +112,7 @@ func numberedFilm(t *testing.T, kind, name string, phase int) string {
 	}
 	if kind == "soft telecine" {
 		bare := mediatest.Read(t, ffmpegtest.Make(t, "bare.m2v", append(video, strings.Fields(encoder+" -bf 0")...)...))
-		video, encoder = []string{"-fflags", "+genpts", "-i", mediatest.Write(t, "soft.m2v", withPulldown(bare))}, "-c:v copy"
+		video, encoder = []string{"-fflags", "+genpts", "-i", mediatest.Write(t, "soft.m2v", withPulldown(bare))}, "-c:v copy -r 30000/1001"
 	}
 	return ffmpegtest.Make(t, name, append(video, strings.Fields("-f lavfi -i sine=r=48000:d=4 -c:a ac3 "+encoder)...)...)
 }

@@ -44,7 +44,7 @@ func told(t *testing.T, path string) string {
 // subtitleLines returns the lines of a subtitle track with their times.
 func subtitleLines(t *testing.T, path string, track string) string {
 	t.Helper()
-	return say(t, "-v", "error", "-i", path, "-map", "0:s:"+track, "-c:s", "srt", "-f", "srt", "-")
+	return say(t, "-v", "error", "-copyts", "-i", path, "-map", "0:s:"+track, "-c:s", "srt", "-f", "srt", "-")
 }
 
 func TestPiecesKeepEveryStream(t *testing.T) {
