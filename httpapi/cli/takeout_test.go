@@ -111,7 +111,7 @@ func leavesAsItCame(t *testing.T, in, one string) {
 				second, err = c.item(t.Context(), nil, "02 Café.flac")
 				return err
 			})
-			place := 0.5
+			place := 0.25 // the songs last half a second
 			_, renamed := c.Edit(t.Context(), song.ID, httpapi.MediaChange{Tags: map[string]*string{"title": new("One")}})
 			best := httpapi.NewPlaylist{Name: "Best/of", Media: []string{song.ID, second.ID, song.ID}}
 			_, listed := c.AddPlaylist(t.Context(), best)

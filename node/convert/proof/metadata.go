@@ -114,6 +114,9 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 		for _, value := range some {
 			texts[strings.TrimSpace(value)] = true
 		}
+		for date := range strings.SplitSeq(some["creation_time"], ";") { // FFmpeg 9 joins that of the header and that of the tags
+			texts[date] = texts[date] || date != ""
+		}
 	}
 	for _, chapter := range c.result.Chapters {
 		texts[strings.TrimSpace(chapter.Tags["title"])] = true

@@ -37,7 +37,8 @@ func factsOf(t *testing.T, file string) (facts []string) {
 		tags, _ := part["tags"].(map[string]any)
 		for name, value := range tags {
 			if !technical.MatchString(fmt.Sprint(name, "=", value)) && part["codec_type"] != "data" {
-				add(strings.ToLower(strings.ReplaceAll(name, "_", "")), strings.Replace(value.(string), ".000000Z", "Z", 1))
+				values := slices.Compact(strings.Split(strings.ReplaceAll(value.(string), ".000000Z", "Z"), ";")) // FFmpeg 9 joins two dates
+				add(strings.ToLower(strings.ReplaceAll(name, "_", "")), strings.Join(values, ";"))
 			}
 		}
 	}
