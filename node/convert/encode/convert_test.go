@@ -184,21 +184,23 @@ func TestOptionsReachTheEncoder(t *testing.T) {
 	t.Parallel()
 	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
-	tune := ffmpegtest.Song(t)
-	info := ffmpegtest.Probe(t, r, tune)
 	size := func(format, raw string) int64 {
 		t.Helper()
+		tune := ffmpegtest.Song(t)
+		if format == "flac" { // FFmpeg 9 predicts pure tones of 24 bits worse at higher levels
+			tune = ffmpegtest.Make(t, "tone.wav", ffmpegtest.ToneArgs...)
+		}
 		o, err := spectest.Options(format, []byte(raw))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return convert(t, r, Task{Params: ffmpeg.Params{Input: tune, Info: info, Threads: 1}, Request: spectest.To(format, o)}).Size
+		return convert(t, r, Task{Params: ffmpeg.Params{Input: tune, Info: ffmpegtest.Probe(t, r, tune), Threads: 1}, Request: spectest.To(format, o)}).Size
 	}
 	for format, raws := range map[string][2]string{
 		"mp3":  {`{"bitrate": "8k"}`, `{"bitrate": "320k"}`},
 		"aac":  {`{"bitrate": "8k"}`, `{"bitrate": "512k"}`},
 		"ogg":  {`{"quality": 0}`, `{"quality": 9}`},
-		"flac": {`{"compression": 8}`, `{"compression": 0}`},
+		"flac": {`{"compression": 12}`, `{"compression": 0}`},
 	} {
 		if small, large := size(format, raws[0]), size(format, raws[1]); small >= large {
 			t.Errorf("%s: %d bytes with %s, %d with %s", format, small, raws[0], large, raws[1])
