@@ -250,3 +250,14 @@ func TestScanTypeOfBareSoftTelecineKeepsItsLength(t *testing.T) {
 		t.Errorf("got %v s of the type %q, want 10 s of telecine", out.Duration, p.Request.Options.ScanType)
 	}
 }
+
+func TestScanTypeLeavesGrainThatIsMarkedAsInterlaced(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", "testsrc2=s=160x96:d=1,gblur=sigma=2,noise=c0s=14:c0f=t,setfield=tff",
+		"-flags", "+ildct+ilme", "-q:v", "2")
+	p, r := scanned(t, in, "mkv", spec.Options{CRF: new(1)}), ffmpegtest.Runner(t)
+	if convert(t, r, p); stripes(t, r, p.Output) < 0.95*stripes(t, r, in) {
+		t.Errorf("got %.1f of %.1f for the detail between lines, want all of it", stripes(t, r, p.Output), stripes(t, r, in))
+	}
+}

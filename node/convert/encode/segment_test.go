@@ -32,7 +32,7 @@ func TestSegmentSeeksAndTrimsToItsFrames(t *testing.T) {
 		{"the deinterlacer needs the previous keyframe", true, 111, 130, []string{"-ss 7.135435 -itsoffset -2.304565", "-frames:v 20 "}},
 		{"the deinterlacer has its 12 frames", true, 112, 130, []string{"-ss 9.135435 -itsoffset -0.344565"}},
 		{"frames are trimmed after deinterlacing", true, 50, 80,
-			[]string{"idet,bwdif=mode=send_frame:deint=interlaced,settb=1/1000,trim=start_pts=0:end_pts=1200,"}},
+			[]string{"idet=prog_thres=1.05,bwdif=mode=send_frame:deint=interlaced,settb=1/1000,trim=start_pts=0:end_pts=1200,"}},
 	} {
 		info, x := plantest.Feature720(8)
 		plantest.PauseBefore(x, 0, 5000)

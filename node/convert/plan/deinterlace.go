@@ -28,7 +28,8 @@ func (v Video) deinterlacer() string {
 	case spec.Interlaced:
 		return start + mode
 	}
-	return start + "idet," + mode + ":deint=interlaced" // many frames that are marked as interlaced are progressive
+	// Many frames that are marked as interlaced are progressive. With its own threshold, idet is unsure of those that have grain.
+	return start + "idet=prog_thres=1.05," + mode + ":deint=interlaced"
 }
 
 // frameRate returns the frames per second of interlaced video. Some files count each field, and FFmpeg only estimates those of a DVD.

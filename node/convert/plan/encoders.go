@@ -30,7 +30,7 @@ func releaseNeeds(p Plan) (names []string) {
 func needsExactPicture(p Plan) bool {
 	v := p.Video
 	unknown := p.Input.Container == media.MPEGVideo || p.Input.Container == media.MPEG4 || v.Source.FPS > 1.01*svtMaxFPS // they refuse these
-	return unknown || p.EncodesVideo() && (v.splitsFields() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.fitsSubtitles()) ||
+	return unknown || p.EncodesVideo() && (v.Deinterlaces() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.fitsSubtitles()) ||
 		slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop })
 }
 
