@@ -142,7 +142,7 @@ func isBlank(path string) bool {
 		return false
 	}
 	data, err := os.ReadFile(path)
-	return err == nil && strings.Trim(string(data), "\ufeff\xff\xfe\x00 \r\n") == ""
+	return err == nil && strings.Trim(strings.ToValidUTF8(string(data), ""), "\ufeff\x00 \r\n") == ""
 }
 
 func readSubtitleFiles(paths []string) (files []api.SubtitleFile, err error) {
