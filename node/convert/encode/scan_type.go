@@ -34,7 +34,7 @@ func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec
 	return a.plan.WithScans(scans), nil
 }
 
-var shownTime = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* pts_time:(\S+)`)
+var shownTime = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* pts_time:(\S+).* i:([PTB]) `)
 
 // scanSample decodes and classifies one sample.
 func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at plan.Sample) (_ plan.Scan, err error) {
@@ -54,9 +54,13 @@ func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at p
 		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(film), "-vf", filter, ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25",
 			"-frames:v", strconv.Itoa(plan.ScanFrames), "-threads", "1", "-f", "rawvideo", "file:" + a.Output}))
 	var times []float64
+	marked := 0
 	m.Stderr = &ffmpeg.RowWriter{Take: func(line []string) error {
 		if frame := shownTime.FindStringSubmatch(line[0]); frame != nil && len(times) < plan.ScanFrames {
 			times = append(times, media.Text(frame[1]).Number())
+			if frame[2] != "P" {
+				marked++
+			}
 		}
 		return nil
 	}}
@@ -69,5 +73,5 @@ func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at p
 		return 0, fmt.Errorf("read a sample: %w", err)
 	}
 	size := width * film.Height
-	return plan.JudgeScan(slices.Collect(slices.Chunk(grey[:len(grey)/size*size], size)), width, times), nil
+	return plan.JudgeScan(slices.Collect(slices.Chunk(grey[:len(grey)/size*size], size)), width, times, 2*marked > len(times)), nil
 }

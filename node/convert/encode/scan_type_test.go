@@ -228,12 +228,13 @@ func TestScanTypeSeesThroughGrain(t *testing.T) {
 	for name, row := range map[string]struct{ rate, filter, want string }{
 		"progressive": {"30000/1001", "", ""},
 		"interlaced":  {"60000/1001", ",interlace=lowpass=0", spec.TopFieldFirst},
+		"flickering":  {"60000/1001", `,geq=lum='40+180*mod(N\,2)':cb=128:cr=128,interlace=lowpass=0`, spec.Interlaced},
 		"telecined":   {"24000/1001", ",telecine", spec.Telecine},
 	} {
 		t.Run(name, func(t *testing.T) {
 			suite.LongExcept(t, "progressive")
 			t.Parallel()
-			in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", fmt.Sprintf(picture, row.rate, row.filter), "-r", "30000/1001", "-q:v", "2")
+			in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", fmt.Sprintf(picture, row.rate, row.filter), "-r", "30000/1001", "-q:v", "2", "-flags", "+ildct")
 			if got := scanned(t, in, "mkv", spec.Options{}).Request.Options.ScanType; got != row.want {
 				t.Errorf("got %q, want %q", got, row.want)
 			}

@@ -11,6 +11,7 @@ type combing struct {
 const (
 	combWidth, combHeight = 4, 16
 	visibleCombing        = 28 // pixels of a block
+	solidCombing          = 56 // which grain does not reach
 )
 
 // combingOf measures the frame that has the even lines of top and the odd lines of bottom.

@@ -73,21 +73,23 @@ const (
 	scanStill       Scan = iota // it has too little motion to tell
 	scanProgressive             // each frame is a new, whole picture
 	scanShifted                 // the fields of each picture are in two frames
-	scanTopFirst                // each field is a new picture
+	scanInterlaced              // each field is a new picture, and only the file says in which order
+	scanTopFirst
 	scanBottomFirst
 	scanHardTelecine
 	scanSoftTelecine
 )
 
-// JudgeScan classifies a sample, from the brightness of its frames and their times in seconds. It is pure.
-func JudgeScan(frames [][]byte, width int, times []float64) Scan {
+// JudgeScan classifies a sample, from the brightness of its frames and their times in seconds. marked says that
+// the frames call themselves interlaced. It is pure.
+func JudgeScan(frames [][]byte, width int, times []float64, marked bool) Scan {
 	if isSoftTelecine(times) {
 		return scanSoftTelecine
 	}
 	if repeatsFields(frames, width) {
 		return scanHardTelecine
 	}
-	var whole, shifted, topFirst, bottomFirst int
+	var whole, shifted, topFirst, bottomFirst, striped int
 	for i := 1; i < len(frames); i++ {
 		own := combingOf(frames[i], frames[i], width)
 		top, bottom := combingOf(frames[i], frames[i-1], width), combingOf(frames[i-1], frames[i], width)
@@ -102,6 +104,8 @@ func JudgeScan(frames [][]byte, width int, times []float64) Scan {
 			topFirst++
 		case followEachOther(own, bottom, top):
 			bottomFirst++
+		case marked && own.peak >= solidCombing:
+			striped++
 		}
 	}
 	switch n := len(frames) - 1; {
@@ -109,6 +113,8 @@ func JudgeScan(frames [][]byte, width int, times []float64) Scan {
 		return scanTopFirst
 	case bottomFirst >= 3 && bottomFirst > whole+shifted+3*topFirst:
 		return scanBottomFirst
+	case 2*(striped+topFirst+bottomFirst) > n && striped >= 3:
+		return scanInterlaced
 	case shifted >= 3 && 2*shifted > n:
 		return scanShifted
 	case shifted >= 3:
@@ -163,7 +169,7 @@ func (p Plan) WithScans(scans []Scan) spec.Request {
 	count := func(kinds ...Scan) int {
 		return len(slices.DeleteFunc(slices.Clone(scans), func(s Scan) bool { return !slices.Contains(kinds, s) }))
 	}
-	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanTopFirst, scanBottomFirst)
+	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanInterlaced, scanTopFirst, scanBottomFirst)
 	others, r := count(scanProgressive, scanShifted), p.Request
 	// A logo or the credits may be video, and so may samples that show nothing. A low rate loses pictures of those anyway.
 	isFilm := film >= 4*(video+others) && 2*film > len(scans)

@@ -44,7 +44,7 @@ func TestScanTypeFollowsMostSamples(t *testing.T) {
 		want     string
 	}{
 		"progressive":           {times(5, scanProgressive, scanStill), 25, 0, ""},
-		"a tape":                {times(5, scanBottomFirst, scanStill), 25, 0, spec.BottomFieldFirst},
+		"a tape":                {times(5, scanBottomFirst, scanStill, scanInterlaced), 25, 0, spec.BottomFieldFirst},
 		"an edited tape":        {times(5, scanBottomFirst, scanTopFirst), 25, 0, spec.Interlaced},
 		"a film with adverts":   {times(9, scanProgressive, scanTopFirst), 25, 0, spec.Mixed},
 		"mostly still":          {times(9, scanStill, scanTopFirst), 25, 0, spec.Mixed},
