@@ -234,7 +234,8 @@ func TestScanTypeSeesThroughGrain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			suite.LongExcept(t, "progressive")
 			t.Parallel()
-			in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", fmt.Sprintf(picture, row.rate, row.filter), "-r", "30000/1001", "-q:v", "2", "-flags", "+ildct")
+			in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", fmt.Sprintf(picture, row.rate, row.filter),
+				"-r", "30000/1001", "-q:v", "2", "-flags", "+ildct")
 			if got := scanned(t, in, "mkv", spec.Options{}).Request.Options.ScanType; got != row.want {
 				t.Errorf("got %q, want %q", got, row.want)
 			}
