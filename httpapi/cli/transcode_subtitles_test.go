@@ -32,7 +32,7 @@ const brightPixels = `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -fps_mo
 func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 	suite.Slow(t)
 	const (
-		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
+		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font> <sighs>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
 		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize, PrimaryColour, ScaleX, ScaleY\nStyle: Sign,60,&H00FFFFFF,100,100\n\n" +
 			"[Events]\n" +
 			"Format: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\\pos(99,99)}Exit\n"
@@ -71,7 +71,7 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 		if job.Segments < 2 || job.Redone != "" {
 			t.Errorf("got %+v, want segments", job)
 		}
-		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana")
+		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana", "sighs>")
 		frames := r.ffmpegOutput("burned.mp4", brightPixels)
 		for i := range 16 * 24 {
 			if light := slices.Max(frames[32*i : 32*i+32]); (light > 9) != (i/24 == 14) {

@@ -33,7 +33,10 @@ type cue struct {
 
 var (
 	styles = regexp.MustCompile(`\{\\[^}]*\}`)
-	tags   = regexp.MustCompile(`</?([a-zA-Z]+)[^>]*>`)
+
+	// tags matches markup, but not words in angle brackets, such as <music>. A group has the name, if that matters.
+	tags = regexp.MustCompile(`(?i)</?(?:([biu])(?:\.[^\s<>]*)?\s*|(?:s|c|p|br|em|strong|span|div|ruby|rt|sub|sup|big|small|center)(?:\.[^\s<>]*)?\s*/?|` +
+		`(?:font|v|lang)(?:[\s.][^<>]*)?|\d[\d:]*:\d\d\.\d+)>|<([a-z]+)\s[^<>]*=[^<>]*>|</[a-z][^<>]*>`)
 )
 
 // VTT converts a subtitle file to WebVTT. It detects SubRip, Sub Station Alpha, WebVTT, SubViewer,
@@ -149,7 +152,8 @@ func timestamp(ms int) string {
 func cueText(text string) string {
 	text = styles.ReplaceAllString(marks.Replace(text), "")
 	text = tags.ReplaceAllStringFunc(text, func(tag string) string {
-		name := strings.ToLower(tags.FindStringSubmatch(tag)[1])
+		m := tags.FindStringSubmatch(tag)
+		name := strings.ToLower(m[1] + m[2])
 		if name != "b" && name != "i" && name != "u" {
 			return ""
 		}
