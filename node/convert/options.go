@@ -5,6 +5,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
+	"malla/node/convert/note"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/ingest"
@@ -24,7 +25,8 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	if err := p.findBars(ctx, item, d); err != nil {
 		return ingest.UserError(err)
 	}
-	if err := p.findScanType(ctx, item, d); err != nil {
+	seen, err := p.findScanType(ctx, item, d)
+	if err != nil {
 		return ingest.UserError(err)
 	}
 	var nodes []uint64
@@ -32,13 +34,12 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 		nodes = p.cfg.Encoders()
 	}
 	d.plan = d.plan.With(d.plan.ForEncoders(nodes))
-	if d.plan.Options == asked {
-		return nil
+	if d.plan.Options != asked {
+		if err = d.describe(*item); asked.Crop == spec.CropAuto {
+			seen = append(seen, d.plan.BarsNote())
+		}
 	}
-	err := d.describe(*item)
-	if asked.Crop == spec.CropAuto {
-		d.notes = append(d.notes, d.plan.BarsNote())
-	}
+	d.notes = append(d.notes, seen...)
 	return ingest.UserError(err)
 }
 
@@ -66,14 +67,15 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 
 // findScanType records whether a video is interlaced or telecined, if samples show that. A job that begins during
 // the upload goes without, and is replaced afterwards if it was wrong.
-func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) error {
+func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) (notes []note.Note, err error) {
 	if !d.plan.NeedsScanType() || d.arriving || p.cfg.Encoder == nil || p.cfg.State.View().Level() < state.FilmLevel {
-		return nil
+		return nil, nil
 	}
-	return p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
+	err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
 		files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: ffmpeg.Watched}
-		found, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
-		d.plan = d.plan.With(found)
+		found, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
+		d.plan, notes = d.plan.With(found), seen
 		return err
 	})
+	return notes, err
 }

@@ -9,41 +9,54 @@ import (
 	"slices"
 	"strconv"
 
+	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
-// FindScanType returns the request with the scan type that samples of the video show. Unless x is zero, the input may be
-// a sparse file with only the bytes of [plan.Plan.ScanSpans]. The output is a temporary file. Errors are as for [Encoder.Convert].
-func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec.Request, error) {
+// FindScanType returns the request with the scan type that samples of the video show, and notes on what else they show. Unless x is
+// zero, the input may be a sparse file with only the bytes of [plan.Plan.ScanSpans]. The output is a temporary file. Errors are as
+// for [Encoder.Convert].
+func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec.Request, []note.Note, error) {
 	t.Threads = 1
 	a, err := e.begin(t)
 	if err := errors.Join(err, a.CheckPaths()); err != nil {
-		return t.Request, err
+		return t.Request, nil, err
 	}
 	var scans []plan.Scan
+	var shapes []float64
 	for _, at := range a.plan.ScanSamples(x) {
-		scan, err := e.scanSample(ctx, a, x, at)
+		seen, err := e.scanSample(ctx, a, x, at)
 		if told, ok := errors.AsType[*ffmpeg.Error](err); err != nil && (!ok || !causedByCutting[told.Kind] && told.Kind != ffmpeg.NoDecoder) {
-			return t.Request, err
+			return t.Request, nil, err
 		}
-		scans = append(scans, scan) // a damaged sample shows nothing
+		if err != nil {
+			e.runner.Logger().InfoContext(ctx, "judging interlacing without a sample that cannot be decoded", "start", at.Start, "frame", at.From, "err", err)
+			continue
+		}
+		scans, shapes = append(scans, seen.scan), append(shapes, seen.shape)
 	}
-	return a.plan.WithScans(scans), nil
+	return a.plan.WithScans(scans), a.plan.ShapeNotes(shapes), nil
 }
 
-var shownTime = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* pts_time:(\S+).* i:([PTB]) `)
+// A scannedSample is what the frames of a sample show.
+type scannedSample struct {
+	scan  plan.Scan
+	shape float64 // aspect ratio of the last frame; 0 if unknown
+}
+
+var shownFrame = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* pts_time:(\S+).* sar:(\d+)/(\d+) .*i:([PTB]) `)
 
 // scanSample decodes and classifies one sample.
-func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at plan.Sample) (_ plan.Scan, err error) {
+func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at plan.Sample) (seen scannedSample, err error) {
 	const widest = 480 // combing shows in any column
 	seek := []string{"-ss", ffmpeg.Number(at.Start)}
 	if at.To > at.From {
 		defer os.Remove(a.extractFile())
 		if a, err = a.withExtract(ctx, x, at.Segment); err != nil {
-			return 0, err
+			return seen, err
 		}
 		seek = a.windowInputArgs(x, x.Micros(at.From), at.Segment)
 	}
@@ -56,9 +69,10 @@ func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at p
 	var times []float64
 	marked := 0
 	m.Stderr = &ffmpeg.RowWriter{Take: func(line []string) error {
-		if frame := shownTime.FindStringSubmatch(line[0]); frame != nil && len(times) < plan.ScanFrames {
+		if frame := shownFrame.FindStringSubmatch(line[0]); frame != nil && len(times) < plan.ScanFrames {
 			times = append(times, media.Text(frame[1]).Number())
-			if frame[2] != "P" {
+			seen.shape = media.Text(frame[2]).Number() / max(1, media.Text(frame[3]).Number()) * float64(width) / float64(film.Height)
+			if frame[4] != "P" {
 				marked++
 			}
 		}
@@ -66,12 +80,13 @@ func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at p
 	}}
 	defer os.Remove(a.Output)
 	if _, _, err := e.runner.Run(ctx, m, nil); err != nil {
-		return 0, err
+		return seen, err
 	}
 	grey, err := os.ReadFile(a.Output)
 	if err != nil {
-		return 0, fmt.Errorf("read a sample: %w", err)
+		return seen, fmt.Errorf("read a sample: %w", err)
 	}
 	size := width * film.Height
-	return plan.JudgeScan(slices.Collect(slices.Chunk(grey[:len(grey)/size*size], size)), width, times, 2*marked > len(times)), nil
+	seen.scan = plan.JudgeScan(slices.Collect(slices.Chunk(grey[:len(grey)/size*size], size)), width, times, 2*marked > len(times))
+	return seen, nil
 }

@@ -126,9 +126,9 @@ func scanned(t *testing.T, in, format string, o spec.Options) Task {
 	if !plan.New(p.Request, p.Info).NeedsScanType() {
 		t.Fatalf("%+v is not sampled", p.Info.Main())
 	}
-	var err error
-	if p.Request, err = New(r).FindScanType(t.Context(), p, ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container)); err != nil {
-		t.Fatal(err)
+	found, notes, err := New(r).FindScanType(t.Context(), p, ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container))
+	if p.Request = found; err != nil || notes != nil {
+		t.Fatalf("got %v, %q, want neither an error nor notes", err, note.Texts(notes))
 	}
 	return p
 }
@@ -261,5 +261,20 @@ func TestScanTypeLeavesGrainThatIsMarkedAsInterlaced(t *testing.T) {
 	p, r := scanned(t, in, "mkv", spec.Options{CRF: new(1)}), ffmpegtest.Runner(t)
 	if convert(t, r, p); stripes(t, r, p.Output) < 0.95*stripes(t, r, in) {
 		t.Errorf("got %.1f of %.1f for the detail between lines, want all of it", stripes(t, r, p.Output), stripes(t, r, in))
+	}
+}
+
+func TestScanNoticesABroadcastThatChangesItsAspectRatio(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	part := func(aspect, begin string) []byte {
+		return mediatest.Read(t, ffmpegtest.Make(t, "part.ts", "-f", "lavfi", "-i", "testsrc2=s=160x128:d=3", "-aspect", aspect,
+			"-muxdelay", "0", "-output_ts_offset", begin))
+	}
+	r, in := ffmpegtest.Runner(t), mediatest.Write(t, "in.ts", append(part("4:3", "1"), part("16:9", "4")...))
+	p := Task{Params: ffmpeg.Params{Input: in, Output: in + ".scan", Info: ffmpegtest.Probe(t, r, in)}, Request: spectest.To("mp4", spec.Options{})}
+	_, notes, err := New(r).FindScanType(t.Context(), p, ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container))
+	if len(notes) != 1 || notes[0].Code != "aspect_varies" {
+		t.Errorf("got %q, %v, want a note about the aspect ratio", note.Texts(notes), err)
 	}
 }

@@ -59,8 +59,10 @@ var (
 	NoBars              = fact("no_bars", "No black bars were found, so nothing was cropped.")
 	CropMissing         = loss("crop_missing", "The original tells players to hide the edges of its picture, but the result does not.")
 	AspectChanged       = loss("aspect_changed", "The aspect ratio changed from {from}:1 to {to}:1.")
-	SSIMUnknown         = loss("ssim_unknown", "The SSIM of the result could not be measured.")
-	SSIMBelowTarget     = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
+	AspectVaries        = loss("aspect_varies",
+		"The aspect ratio changes within the video. The result keeps the first: other parts get black bars, or may be squeezed by FFmpeg 7 and later.")
+	SSIMUnknown     = loss("ssim_unknown", "The SSIM of the result could not be measured.")
+	SSIMBelowTarget = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
 )
 
 // Changes to the audio.

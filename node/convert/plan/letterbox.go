@@ -3,18 +3,33 @@ package plan
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
+	"malla/node/convert/note"
 	"malla/node/media"
 )
 
 // Some videos change their aspect ratio midway: a phone is turned during a call, or a broadcast
 // goes from 4:3 to 16:9. An output file has only one.
 
+// shapeSlack is a factor between aspect ratios that is too small to notice, such as that of a cropped row.
+const shapeSlack = 1.05
+
+// ShapeNotes returns a note if samples of the video differ from its start in their aspect ratio, which is 0 if unknown.
+func (p Plan) ShapeNotes(shapes []float64) []note.Note {
+	film := p.Video.Source
+	first := film.SampleAspect * float64(film.Width) / float64(max(1, film.Height))
+	differs := func(shape float64) bool { return shape > 0 && (shape < first/shapeSlack || shape > first*shapeSlack) }
+	if first > 0 && film.Crop == [4]int{} && slices.ContainsFunc(shapes, differs) {
+		return []note.Note{note.AspectVaries.With()}
+	}
+	return nil
+}
+
 // letterboxFilter letterboxes frames whose aspect ratio differs from that of the first frames, instead of
 // stretching them. It leaves other frames alone.
 func letterboxFilter(v Video, _ Part) string {
-	const slack = 1.05 // too small to notice, such as a cropped row
 	in := afterEven(v, v.decoded())
 	shape := float64(max(2, in.Width)) / float64(max(2, in.Height))
 	first := ""
@@ -25,7 +40,7 @@ func letterboxFilter(v Video, _ Part) string {
 		}
 	}
 	return first + fmt.Sprintf("pad=if(lt(dar\\,%[1]s)\\,2*round(ih*%[2]s/sar/2)\\,iw):if(gt(dar\\,%[3]s)\\,2*round(iw*sar/%[2]s/2)\\,ih):-1:-1:eval=frame",
-		short(shape/slack), short(shape), short(shape*slack))
+		short(shape/shapeSlack), short(shape), short(shape*shapeSlack))
 }
 
 // aspectFilter gives all separately encoded segments the same aspect ratio.

@@ -45,6 +45,7 @@ export const notes = {
   no_bars: 'No se encontraron bandas negras, así que no se recortó nada.',
   crop_missing: 'El original indica a los reproductores que oculten los bordes de la imagen, pero el resultado no.',
   aspect_changed: 'La relación de aspecto cambió de {from}:1 a {to}:1.',
+  aspect_varies: 'La relación de aspecto cambia dentro del vídeo. El resultado conserva la primera: las otras partes llevan bandas negras, o pueden deformarse con FFmpeg 7 o posterior.',
   ssim_unknown: 'No se pudo medir el SSIM del resultado.',
   ssim_below_target: 'El SSIM es {ssim}, por debajo del objetivo de {target}. Para subirlo, elige un CRF menor que {crf}.',
   now_lossy: '{track} no tenía pérdidas ({from}) y ahora sí ({to}).',
