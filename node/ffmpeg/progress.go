@@ -57,7 +57,8 @@ func (p *progressReader) take(key, value string) {
 	case "total_size":
 		p.next.Bytes = media.Text(value).Count(math.MaxInt64)
 	case "out_time_us":
-		if us, err := strconv.ParseInt(value, 10, 64); err == nil && us > 0 {
+		const overflow = 1 << 62 // with -copyts, FFmpeg 7 and later may subtract the start from "no timestamp"
+		if us, err := strconv.ParseInt(value, 10, 64); err == nil && us > 0 && us < overflow {
 			p.next.OutTime = float64(us) / 1e6
 		}
 	case "speed":

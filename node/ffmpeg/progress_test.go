@@ -27,6 +27,14 @@ func TestProgressIsReadInAnyPieces(t *testing.T) {
 	}
 }
 
+func TestProgressIgnoresATimeThatHasOverflowed(t *testing.T) {
+	p := &progressReader{duration: 4}
+	_, err := p.Write([]byte("out_time_us=1000000\nprogress=continue\nout_time_us=9223372036854755808\nprogress=continue\nout_time_us=-20000\nprogress=end\n"))
+	if err != nil || p.last.OutTime != 1 || p.last.Fraction != 0.25 {
+		t.Errorf("got %+v, %v, want the last real time", p.last, err)
+	}
+}
+
 func FuzzProgress(f *testing.F) {
 	f.Add([]byte("frame=1\nout_time_us=-9223372036854775808\nprogress=continue\nout_time_us=9223372036854775807\nspeed=nanx\nprogress=end\n"))
 	f.Add([]byte("progress\n=\n\n\nframe=\r\n"))
