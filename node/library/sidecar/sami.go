@@ -32,7 +32,7 @@ func parseSAMI(text string) (cues []cue) {
 		if n := len(cues); n > 0 {
 			cues[n-1].to = from
 		}
-		cues = append(cues, cue{from: from, text: cueText(html.UnescapeString(breaks.ReplaceAllString(strings.ReplaceAll(own, "\n", " "), "\n")))})
+		cues = append(cues, cue{from: from, text: markupText(html.UnescapeString(breaks.ReplaceAllString(strings.ReplaceAll(own, "\n", " "), "\n")))})
 	}
 	return cues
 }

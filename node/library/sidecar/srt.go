@@ -42,12 +42,15 @@ func isWebVTT(text string) bool { return strings.HasPrefix(strings.TrimSpace(tex
 
 // parseSRT parses SubRip, and also WebVTT and SubViewer, which have similar timing lines.
 func parseSRT(lines []string) (cues []cue) {
-	vtt := isWebVTT(lines[0])
+	vtt, clean := isWebVTT(lines[0]), cueText
+	if vtt {
+		clean = markupText
+	}
 	var texts []string
 	timing := "" // the current cue's
 	end := func() {
 		if len(cues) > 0 {
-			cues[len(cues)-1].text = cueText(strings.ReplaceAll(strings.Join(texts, "\n"), "[br]", "\n"))
+			cues[len(cues)-1].text = clean(strings.ReplaceAll(strings.Join(texts, "\n"), "[br]", "\n"))
 			cues[len(cues)-1].place = subtitle.PlaceOf(timing, strings.Join(texts, ""))
 		}
 		texts = texts[:0]

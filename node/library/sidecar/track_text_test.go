@@ -49,9 +49,11 @@ func FuzzTrackText(f *testing.F) {
 
 func TestTrackTextKeepsWordsInAngleBrackets(t *testing.T) {
 	for text, want := range map[string]string{
-		"<Música> a < b <3":                   "<Música> a < b <3",
-		"<I can't hear> <a lo lejos> <music>": "<\u2060I can't hear> <\u2060a lo lejos> <\u2060music>",
-		`<B>a</B><span>b</span><a href="c">d</a><u class=e>f</u><v Ana><c.red>g<00:00:01.500>h`: "<b>a</b>bd<u>f</u>gh",
+		"<Música> a < b <3":                                   "<Música> a < b <3",
+		"<I can't hear> <a lo lejos> <music>":                 "<\u2060I can't hear> <\u2060a lo lejos> <\u2060music>",
+		"<U.S.> <Big> <if x = 3 then>":                        "<U.S.> <\u2060Big> <\u2060if x = 3 then>",
+		`<B>a</B><h1>b</h1><a href="c">d</a><u class=e>f</u>`: "<b>a</b>bd<u>f</u>",
+		"< i >a</ i><br/>\nb<BR>c":                            "<i>a</i>\nb\nc",
 	} {
 		const timing = "1\n00:00:01,000 --> 00:00:02,000\n"
 		if got, _, err := TrackText([]byte(timing+text), "", 0, time.Minute); got != timing+want+"\n\n" {

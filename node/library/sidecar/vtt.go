@@ -32,11 +32,10 @@ type cue struct {
 }
 
 var (
-	styles = regexp.MustCompile(`\{\\[^}]*\}`)
-
-	// tags matches markup, but not words in angle brackets, such as <music>. A group has the name, if that matters.
-	tags = regexp.MustCompile(`(?i)</?(?:([biu])(?:\.[^\s<>]*)?\s*|(?:s|c|p|br|em|strong|span|div|ruby|rt|sub|sup|big|small|center)(?:\.[^\s<>]*)?\s*/?|` +
-		`(?:font|v|lang)(?:[\s.][^<>]*)?|\d[\d:]*:\d\d\.\d+)>|<([a-z]+)\s[^<>]*=[^<>]*>|</[a-z][^<>]*>`)
+	styles    = regexp.MustCompile(`\{\\[^}]*\}`)
+	tags      = regexp.MustCompile(`< */? *([a-zA-Z][a-zA-Z0-9]*)([^<>]*)>|<[\d:]+\.\d+>`) // the second is a time in WebVTT
+	closer    = regexp.MustCompile(`< */ *(\w+) *>`)
+	lineBreak = regexp.MustCompile(`(?i)\s*(< *br */? *>\s*)+`)
 )
 
 // VTT converts a subtitle file to WebVTT. It detects SubRip, Sub Station Alpha, WebVTT, SubViewer,
@@ -148,16 +147,32 @@ func timestamp(ms int) string {
 	return fmt.Sprintf("%02d:%02d:%02d.%03d", ms/3_600_000, ms/60_000%60, ms/1000%60, ms%1000)
 }
 
-// cueText escapes text for WebVTT and removes all markup except bold, italic and underline.
+// cueText is like [markupText] for formats without escapes. Words in angle brackets, such as <music>, stay text.
 func cueText(text string) string {
-	text = styles.ReplaceAllString(marks.Replace(text), "")
-	text = tags.ReplaceAllStringFunc(text, func(tag string) string {
+	closed := map[string]bool{"font": true, "br": true}
+	for _, m := range closer.FindAllStringSubmatch(text, -1) {
+		closed[strings.ToLower(m[1])] = true
+	}
+	return markupText(tags.ReplaceAllStringFunc(text, func(tag string) string {
 		m := tags.FindStringSubmatch(tag)
-		name := strings.ToLower(m[1] + m[2])
-		if name != "b" && name != "i" && name != "u" {
+		if name := strings.ToLower(m[1]); closed[name] || isStyle(name) && strings.TrimSpace(m[2]) == "" {
+			return tag
+		}
+		return "&lt;" + tag[1:]
+	}))
+}
+
+func isStyle(tag string) bool { return tag == "b" || tag == "i" || tag == "u" }
+
+// markupText escapes text for WebVTT and removes all markup except bold, italic and underline.
+func markupText(text string) string {
+	text = styles.ReplaceAllString(marks.Replace(lineBreak.ReplaceAllString(text, "\n")), "")
+	text = tags.ReplaceAllStringFunc(text, func(tag string) string {
+		name := strings.ToLower(tags.FindStringSubmatch(tag)[1])
+		if !isStyle(name) {
 			return ""
 		}
-		if strings.HasPrefix(tag, "</") {
+		if closer.MatchString(tag) {
 			return "\x01" + name + "\x02"
 		}
 		return "\x03" + name + "\x02"
@@ -165,7 +180,7 @@ func cueText(text string) string {
 	return strings.TrimSpace(escaped.Replace(unescaped.Replace(text)))
 }
 
-// marks removes the control characters that [cueText] uses as placeholders for tag delimiters.
+// marks removes the control characters that [markupText] uses as placeholders for tag delimiters.
 var marks = strings.NewReplacer("\x01", "", "\x02", "", "\x03", "")
 
 var escaped = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\x01", "</", "\x03", "<", "\x02", ">")
