@@ -27,10 +27,17 @@ type chunk struct {
 
 func (c *chunk) Close() error { return c.open.Close() }
 
+// linkTime is enough to make a hard link. Meanwhile a file may show the new change time with the old number of links.
+const linkTime = 50 * time.Millisecond
+
 // check returns the file's current stamp, and an error if the file has changed since it was
 // indexed.
 func (c *chunk) check() (Stamp, error) {
 	info, err := c.open.Stat()
+	if err == nil && c.strict && !StampOf(info).Same(c.of.lastStamp()) {
+		time.Sleep(linkTime)
+		info, err = c.open.Stat()
+	}
 	if err != nil {
 		return Stamp{}, fmt.Errorf("%w: %w", blobs.ErrUnavailable, err)
 	}

@@ -69,13 +69,15 @@ type file struct {
 
 // explains reports whether the file's change time is as it was, or has changed with the number of its hard links.
 func (f *file) explains(now Stamp) bool {
-	last := cmp.Or(f.relinked.Load(), new(f.Timestamps()))
+	last := f.lastStamp()
 	if last.Links != 0 && now.Links != last.Links {
 		f.relinked.Store(&now)
 		return true
 	}
-	return now.Same(*last)
+	return now.Same(last)
 }
+
+func (f *file) lastStamp() Stamp { return *cmp.Or(f.relinked.Load(), new(f.Timestamps())) }
 
 // A place is a part of a file: see [location].
 type place struct {

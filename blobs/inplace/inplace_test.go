@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -221,4 +223,40 @@ func TestUnhashedFileSurvivesAHardLinkButNoEdit(t *testing.T) {
 	if got, err := read(t, s, v.provisional); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("got %v and %v, want %v", got, err, data)
 	}
+}
+
+func TestUnhashedFileSurvivesAHardLinkDuringARead(t *testing.T) {
+	var all sync.WaitGroup
+	for i := range 64 {
+		path, _ := made(t, "a", 10)
+		info, err := os.Stat(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, v := New(none), version{stamp: StampOf(info), provisional: blobs.Provisional([]byte("a"), 10).Ref}
+		s.Keep(path, v, nil, time.Time{})
+		c, err := s.Open(t.Context(), v.provisional)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		var linked atomic.Bool
+		reading := make(chan struct{})
+		all.Go(func() {
+			for n := 0; !linked.Load(); n++ {
+				if n == 100 {
+					close(reading)
+				}
+				if _, err := c.ReadAt(make([]byte, 1), 0); err != nil {
+					t.Errorf("file %d: %v", i, err)
+				}
+			}
+		})
+		<-reading
+		err = os.Link(path, path+"-seeded")
+		if linked.Store(true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	all.Wait()
 }
