@@ -229,7 +229,7 @@ func TestScanTypeSeesThroughGrain(t *testing.T) {
 		"progressive": {"30000/1001", "", ""},
 		"interlaced":  {"60000/1001", ",interlace=lowpass=0", spec.TopFieldFirst},
 		"flickering":  {"60000/1001", `,geq=lum='40+180*mod(N\,2)':cb=128:cr=128,interlace=lowpass=0`, spec.Interlaced},
-		"patterned":   {"30000/1001", `,geq=lum='if(lt(X\,48)*lt(Y\,48)\,40+180*mod(Y\,2)\,p(X\,Y))':cb=128:cr=128,setfield=tff`, ""},
+		"counting":    {"60000/1001", `,geq=lum='40+180*mod(floor(N/pow(2\,floor(X/40)))\,2)':cb=128:cr=128,interlace=lowpass=0`, spec.Interlaced},
 		"telecined":   {"24000/1001", ",telecine", spec.Telecine},
 	} {
 		t.Run(name, func(t *testing.T) {

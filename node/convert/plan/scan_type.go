@@ -104,7 +104,7 @@ func JudgeScan(frames [][]byte, width int, times []float64, marked bool) Scan {
 			topFirst++
 		case followEachOther(own, bottom, top):
 			bottomFirst++
-		case marked && own.peak >= solidCombing && own.sum >= 0.98*min(top.sum, bottom.sum): // not a pattern beside whole pictures that move
+		case marked && own.peak >= solidCombing:
 			striped++
 		}
 	}
