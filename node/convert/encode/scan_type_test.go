@@ -226,10 +226,10 @@ func TestScanTypeSeesThroughGrain(t *testing.T) {
 	suite.Slow(t)
 	const picture = "testsrc2=s=320x240:d=2:r=%s,scroll=h=0.005,gblur=sigma=1,noise=c0s=14:c0f=t%s"
 	for name, row := range map[string]struct{ rate, filter, want string }{
+		"patterned":   {"30000/1001", `,geq=lum='if(lt(X\,48)*lt(Y\,48)\,40+180*mod(Y\,2)\,p(X\,Y))':cb=128:cr=128,setfield=tff`, ""},
 		"progressive": {"30000/1001", "", ""},
 		"interlaced":  {"60000/1001", ",interlace=lowpass=0", spec.TopFieldFirst},
 		"flickering":  {"60000/1001", `,geq=lum='40+180*mod(N\,2)':cb=128:cr=128,interlace=lowpass=0`, spec.Interlaced},
-		"counting":    {"60000/1001", `,geq=lum='40+180*mod(floor(N/pow(2\,floor(X/40)))\,2)':cb=128:cr=128,interlace=lowpass=0`, spec.Interlaced},
 		"telecined":   {"24000/1001", ",telecine", spec.Telecine},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -277,5 +277,15 @@ func TestScanNoticesABroadcastThatChangesItsAspectRatio(t *testing.T) {
 	_, notes, err := New(r).FindScanType(t.Context(), p, ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container))
 	if len(notes) != 1 || notes[0].Code != "aspect_varies" {
 		t.Errorf("got %q, %v, want a note about the aspect ratio", note.Texts(notes), err)
+	}
+}
+
+func TestScanTypeBelievesStillStripesIfTheRateHasRoomForFields(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	const counter = `color=s=320x240:r=50:d=2,geq=lum='40+180*mod(floor(N/pow(2\,floor(X/40)))\,2)':cb=128:cr=128,interlace=lowpass=0`
+	in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", counter, "-q:v", "2", "-flags", "+ildct")
+	if got := scanned(t, in, "mkv", spec.Options{FPS: 50}).Request.Options.ScanType; got != spec.Interlaced {
+		t.Errorf("got %q, want %q", got, spec.Interlaced)
 	}
 }

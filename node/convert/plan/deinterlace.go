@@ -46,8 +46,10 @@ func (v Video) frameRate() float64 {
 
 // splitsFields reports whether each field becomes a frame.
 func (v Video) splitsFields() bool {
-	return v.Deinterlaces() && v.ScanType != spec.Telecine && v.FPS > 1.1*v.frameRate()
+	return v.Deinterlaces() && v.ScanType != spec.Telecine && v.hasRoomForFields()
 }
+
+func (v Video) hasRoomForFields() bool { return v.FPS > 1.1*v.frameRate() }
 
 // isInterlaced reports whether the video is known or marked to have interlaced frames.
 func (v Video) isInterlaced() bool {

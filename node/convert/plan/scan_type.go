@@ -74,6 +74,7 @@ const (
 	scanProgressive             // each frame is a new, whole picture
 	scanShifted                 // the fields of each picture are in two frames
 	scanInterlaced              // each field is a new picture, and only the file says in which order
+	scanStriped                 // a part has still stripes: a pattern, or a detail that changes with each field
 	scanTopFirst
 	scanBottomFirst
 	scanHardTelecine
@@ -89,7 +90,7 @@ func JudgeScan(frames [][]byte, width int, times []float64, marked bool) Scan {
 	if repeatsFields(frames, width) {
 		return scanHardTelecine
 	}
-	var whole, shifted, topFirst, bottomFirst, striped int
+	var whole, shifted, topFirst, bottomFirst, striped, patterned int
 	for i := 1; i < len(frames); i++ {
 		own := combingOf(frames[i], frames[i], width)
 		top, bottom := combingOf(frames[i], frames[i-1], width), combingOf(frames[i-1], frames[i], width)
@@ -105,7 +106,9 @@ func JudgeScan(frames [][]byte, width int, times []float64, marked bool) Scan {
 		case followEachOther(own, bottom, top):
 			bottomFirst++
 		case marked && own.peak >= solidCombing:
-			striped++
+			if striped++; own.sum < 0.98*min(top.sum, bottom.sum) { // the rest moves like whole pictures
+				patterned++
+			}
 		}
 	}
 	switch n := len(frames) - 1; {
@@ -113,6 +116,8 @@ func JudgeScan(frames [][]byte, width int, times []float64, marked bool) Scan {
 		return scanTopFirst
 	case bottomFirst >= 3 && bottomFirst > whole+shifted+3*topFirst:
 		return scanBottomFirst
+	case 2*(striped+topFirst+bottomFirst) > n && striped >= 3 && 2*patterned > striped:
+		return scanStriped
 	case 2*(striped+topFirst+bottomFirst) > n && striped >= 3:
 		return scanInterlaced
 	case shifted >= 3 && 2*shifted > n:
@@ -170,6 +175,9 @@ func (p Plan) WithScans(scans []Scan) spec.Request {
 		return len(slices.DeleteFunc(slices.Clone(scans), func(s Scan) bool { return !slices.Contains(kinds, s) }))
 	}
 	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanInterlaced, scanTopFirst, scanBottomFirst)
+	if p.Video.hasRoomForFields() { // who asks for that rate expects fields
+		video += count(scanStriped)
+	}
 	others, r := count(scanProgressive, scanShifted), p.Request
 	// A logo or the credits may be video, and so may samples that show nothing. A low rate loses pictures of those anyway.
 	isFilm := film >= 4*(video+others) && 2*film > len(scans)

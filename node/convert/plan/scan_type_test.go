@@ -45,6 +45,8 @@ func TestScanTypeFollowsMostSamples(t *testing.T) {
 	}{
 		"progressive":           {times(5, scanProgressive, scanStill), 25, 0, ""},
 		"a tape":                {times(5, scanBottomFirst, scanStill, scanInterlaced), 25, 0, spec.BottomFieldFirst},
+		"a still pattern":       {times(5, scanStriped), 25, 0, ""},
+		"the same, at 50":       {times(5, scanStriped), 25, 50, spec.Interlaced},
 		"an edited tape":        {times(5, scanBottomFirst, scanTopFirst), 25, 0, spec.Interlaced},
 		"a film with adverts":   {times(9, scanProgressive, scanTopFirst), 25, 0, spec.Mixed},
 		"mostly still":          {times(9, scanStill, scanTopFirst), 25, 0, spec.Mixed},
