@@ -33,8 +33,8 @@ func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec
 			return t.Request, nil, err
 		}
 		if err != nil {
-			e.runner.Logger().InfoContext(ctx, "judging interlacing without a sample that cannot be decoded", "start", at.Start, "frame", at.From, "err", err)
-			continue
+			e.runner.Logger().InfoContext(ctx, "cannot decode a sample for judging interlacing", "start", at.Start, "frame", at.From, "err", err)
+			seen = scannedSample{} // it counts as showing nothing, so that a few others cannot make the film lose frames
 		}
 		scans, shapes = append(scans, seen.scan), append(shapes, seen.shape)
 	}
