@@ -21,7 +21,7 @@ func (h *home) putBilingual() {
 	forced := nodetest.File(h.t, "forced.srt", subRip("Forced"))
 	h.put("Films/Pond (2010)/Pond (2010).mkv", clip(h.t, "pond.mkv", 200, "-i", forced, "-map", "0", "-map", "1", "-map", "1", "-map", "2", "-ac:a:1", "6",
 		"-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=spa", "-metadata:s:s:0", "language=eng", "-disposition:s:0", "forced"))
-	h.put("Films/Pond (2010)/Pond (2010).es.srt", subRip("<i>Hola</i> & <script>adiós"))
+	h.put("Films/Pond (2010)/Pond (2010).es.srt", subRip("<i>Hola</i> & <script><span>adiós</span>"))
 }
 
 // play returns the media source that the app gets for a request.
@@ -115,7 +115,8 @@ func playSubtitles(t *testing.T, _ *home, a *app, id string) {
 	if err := json.Unmarshal(a.anonymous().want(200, strings.Replace(address, ".vtt", ".js", 1), nil), &track); err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "JSON", track.TrackEvents, []object{{"Id": "1", "Text": "<i>Hola</i> &amp; adiós", "StartPositionTicks": 1e7, "EndPositionTicks": 3.5e7}})
+	const text = "<i>Hola</i> &amp; &lt;script&gt;adiós"
+	equal(t, "JSON", track.TrackEvents, []object{{"Id": "1", "Text": text, "StartPositionTicks": 1e7, "EndPositionTicks": 3.5e7}})
 
 	source := a.play(id, reading("vtt", "Hls"))
 	equal(t, "method for Apple's player", at(source, "MediaStreams", 4, "DeliveryMethod"), "Hls")
