@@ -56,7 +56,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 		"Output.Options", "NewPreset.Options", "Preset.Options", "Rule.Options")
 	set(&openapi.Schema{Type: "object", AdditionalProperties: &openapi.Schema{}}, "ConvertRequest.Metadata", "Job.Metadata")
 	set(openapi.Ref("Priority"), "ConvertRequest.Priority", "Job.Priority", "JobChange.Priority")
-	set(openapi.Enum("bitrate", "integer", "number", "choice", "time", "text"), "FormatOption.Type", "OptionText.Type")
+	set(openapi.Enum("bitrate", "integer", "number", "choice", "time", "text", "switch", "list"), "FormatOption.Type", "OptionText.Type")
 	set(openapi.Enum(state.Convert, state.Segment, state.Audio, state.Assembly, state.FirstPass, state.Sample, state.Estimate,
 		state.Extract, state.AudioPiece), "Task.Kind")
 	set(openapi.Enum(state.Blocked, state.Waiting, state.Assigned, state.Finished, state.GivenUp, state.Dropped), "Task.State")

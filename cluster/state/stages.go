@@ -15,6 +15,16 @@ type Measurement struct {
 	Bytes   int64   `json:"bytes,omitempty"`
 	Frames  int64   `json:"frames,omitempty"`
 	Seconds float64 `json:"seconds,omitempty"` // how long the encoding takes
+	Score   float64 `json:"score,omitempty"`   // VMAF or XPSNR, if the job has such a target; since [FilmLevel]
+}
+
+// A Scene is a part of a segment that has its own CRF.
+type Scene struct {
+	Start  float64 `json:"start"` // seconds of the output
+	Frames int64   `json:"frames"`
+	CRF    float64 `json:"crf"`
+	Bytes  int64   `json:"bytes"`
+	Score  float64 `json:"score"` // in the metric of the job's target
 }
 
 // Measures reports whether tasks of this kind have only a [Measurement] as their result.

@@ -90,6 +90,8 @@ type Task struct {
 	Memory int64 `json:"memory,omitempty"` // expected peak bytes, 0 if unknown
 	Track  int   `json:"track,omitempty"`  // stream index of an audio piece, whose From and To are audio frames
 	Awaits int64 `json:"awaits,omitempty"` // bytes of an [EarlyInput] that must have arrived
+
+	Scenes []Scene `json:"scenes,omitempty"` // of a finished segment
 }
 
 // A Usage is the resource usage of an attempt.
@@ -276,10 +278,12 @@ type FinishTask struct {
 	Verdict *Verdict `json:"verdict,omitempty"` // for a job that replaces its input
 
 	Faulty []NodeID `json:"faulty,omitempty"` // nodes that made wrong pictures for this task; see [Node].Faulty
+
+	Scenes []Scene `json:"scenes,omitempty"` // of a segment; since [FilmLevel]
 }
 
 func (c FinishTask) level() int {
-	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil {
+	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil || len(c.Scenes) > 0 || c.Measured.Score != 0 {
 		return FilmLevel
 	}
 	if c.Measured != (Measurement{}) {
@@ -302,7 +306,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	j.Modified = t.index
 	j.addNotes(c.Notes, c.NoteDetails)
 	done := k.with(func(k *Task) {
-		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log = Finished, c.Began, c.At, c.Usage, c.Log
+		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log, k.Scenes = Finished, c.Began, c.At, c.Usage, c.Log, c.Scenes
 		if k.Measured = c.Measured; !k.Kind.Measures() {
 			k.Output = &c.Output
 		}

@@ -55,8 +55,11 @@ type Job struct {
 	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
 	Recipe      string    `json:"recipe,omitempty"`       // of a temporary job: the same input and recipe give the same result
 
-	CRF      float64   `json:"crf,omitzero"`       // that malla chose for target_ssim; for a split film with a size or bit rate, the mean
+	CRF      float64   `json:"crf,omitzero"`       // that malla chose for a target quality; the mean if parts of the film differ
 	SSIM     float64   `json:"ssim,omitzero"`      // measured on the result, with target_ssim
+	Metric   string    `json:"metric,omitempty"`   // of the target quality: ssim, vmaf or xpsnr
+	Score    float64   `json:"score,omitzero"`     // measured on the result, in that metric
+	Scenes   []Scene   `json:"scenes,omitempty"`   // with per_scene, those that are finished; included only when a single job is requested
 	Estimate bool      `json:"estimate,omitempty"` // the job encodes only samples, and has no output
 	Expected *Expected `json:"expected,omitempty"` // the answer of a completed estimate
 
@@ -64,6 +67,15 @@ type Job struct {
 	RuleID   string          `json:"rule_id,omitempty"`  // the rule that has started the job
 
 	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
+}
+
+// Scene is a part of a video that has its own CRF.
+type Scene struct {
+	Start  float64 `json:"start_seconds"` // in the result
+	Frames int64   `json:"frames"`
+	CRF    float64 `json:"crf"`
+	Size   int64   `json:"size_bytes"`
+	Score  float64 `json:"score"` // in the job's metric
 }
 
 // JobNote says what a conversion lost, changed or copied.
@@ -79,7 +91,8 @@ type Expected struct {
 	Size    int64   `json:"size_bytes"`
 	Seconds float64 `json:"duration_seconds"` // of the conversion, if the nodes have no other work
 	CRF     float64 `json:"crf,omitzero"`
-	SSIM    float64 `json:"ssim,omitzero"` // of the video samples; 1 equals the original
+	SSIM    float64 `json:"ssim,omitzero"`  // of the video samples; 1 equals the original
+	Score   float64 `json:"score,omitzero"` // of those samples, in the job's metric
 }
 
 // Ended reports whether the job has completed or failed.
@@ -100,6 +113,9 @@ type Task struct {
 	CPU        float64   `json:"cpu_seconds,omitzero"`  // CPU time of all threads
 	Memory     int64     `json:"memory_bytes,omitzero"` // peak memory use
 	Speed      float64   `json:"speed,omitzero"`        // seconds of media converted per second, while it runs
+	CRF        float64   `json:"crf,omitzero"`          // of a finished segment, if malla chose it; the mean of its scenes
+	Size       int64     `json:"size_bytes,omitzero"`   // of such a segment
+	Score      float64   `json:"score,omitzero"`        // of such a segment, in the job's metric
 	Attempts   []Attempt `json:"attempts"`              // unsuccessful attempts
 }
 
@@ -244,7 +260,7 @@ type Purpose struct {
 // the bounds of a number, unless they are equal.
 type FormatOption struct {
 	Name    string   `json:"name"`
-	Type    string   `json:"type"` // bitrate, integer, number, choice or time (seconds or h:mm:ss); any other type is a string
+	Type    string   `json:"type"` // bitrate, integer, number, choice, switch (true or false), list (of strings) or time; any other is a string
 	Default string   `json:"default"`
 	Min     float64  `json:"min,omitzero"`
 	Max     float64  `json:"max,omitzero"`

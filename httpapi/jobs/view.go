@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -56,6 +57,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		Estimate:     j.Estimate,
 		Metadata:     j.Metadata,
 		RuleID:       string(j.Rule),
+		Metric:       metricOf(j),
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name
@@ -89,9 +91,15 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Duration = new(api.Round2(max(0, j.FinishedAt.Sub(j.StartedAt).Seconds())))
 		if m := j.Measured; j.Estimate {
 			wire.Expected = &api.Expected{Size: m.Bytes, Seconds: api.Round2(m.Seconds), CRF: m.CRF, SSIM: m.SSIM}
+			if wire.Metric != "" {
+				wire.Expected.Score = cmp.Or(m.Score, m.SSIM)
+			}
 			break
 		}
 		wire.CRF, wire.SSIM = api.Round2(j.Measured.CRF), j.Measured.SSIM
+		if wire.Metric != "" {
+			wire.Score = cmp.Or(j.Measured.Score, j.Measured.SSIM)
+		}
 		if wire.OutputSize = j.OutputSize; !j.Temporary {
 			wire.OutputFile, wire.OutputID = j.OutputName, string(j.Output)
 		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
@@ -103,6 +111,26 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		}
 	}
 	return wire
+}
+
+// metricOf returns the metric of a job's target quality, or "".
+func metricOf(j *state.Job) string {
+	for _, metric := range []string{"ssim", "vmaf", "xpsnr"} {
+		if bytes.Contains(j.Options, []byte(`"target_`+metric+`":`)) {
+			return metric
+		}
+	}
+	return ""
+}
+
+// scenesOf returns the scenes of a task.
+func scenesOf(k *state.Task) (all []api.Scene) {
+	for _, s := range k.Scenes {
+		if k.State == state.Finished {
+			all = append(all, api.Scene{Start: s.Start, Frames: s.Frames, CRF: s.CRF, Size: s.Bytes, Score: s.Score})
+		}
+	}
+	return all
 }
 
 // workSum holds the totals of a job's tasks.
@@ -224,6 +252,9 @@ func (l Presenter) task(k *state.Task) api.Task {
 		wire.Speed = api.Round2(max(0, l.progress[k.ID].Speed))
 	case state.Finished:
 		wire.Took = api.Round2(took(k))
+		if m := k.Measured; k.Kind == state.Segment && m.CRF != 0 {
+			wire.CRF, wire.Size, wire.Score = api.Round2(m.CRF), m.Bytes, cmp.Or(m.Score, m.SSIM)
+		}
 	}
 	for _, try := range k.Tries {
 		wire.Attempts = append(wire.Attempts, api.Attempt{

@@ -43,7 +43,7 @@ func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 	case t.Type == "video":
 		shown.Output, shown.Filters = api.TrackFormat{Codec: p.Video.Codec.ID, Width: out.Width, Height: out.Height, FPS: out.FPS}, p.Video.Filters()
 	case t.Type == "audio":
-		shown.Output = api.TrackFormat{Codec: p.Audio.Codec.ID, Channels: p.Audio.ChannelsOf(t.Stream)}
+		shown.Output = api.TrackFormat{Codec: p.Audio.For(t.Stream).Codec.ID, Channels: p.Audio.ChannelsOf(t.Stream)}
 	default:
 		shown.Output.Codec = t.Encoder
 	}

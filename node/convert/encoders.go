@@ -2,6 +2,7 @@ package convert
 
 import (
 	"slices"
+	"strings"
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
@@ -26,6 +27,9 @@ func (p *Planner) fitEncoders(d *draft) error {
 	if missing := ffmpeg.MissingEncoders(needs, nodes); missing != "" {
 		if p.cfg.Absent != nil && ffmpeg.MissingEncoders(d.needs, slices.Concat(nodes, p.cfg.Absent())) == "" {
 			return nil
+		}
+		if measures := d.plan.Video.Metric.Needs(); ffmpeg.MissingEncoders(ffmpeg.EncoderBits(measures), nodes) != "" {
+			return state.InvalidField("options.target_"+strings.ToLower(d.plan.Video.Metric.Label()), "%s", missing)
 		}
 		return state.InvalidField("output_format", "%s", missing)
 	}

@@ -34,6 +34,12 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 		nodes = p.cfg.Encoders()
 	}
 	d.plan = d.plan.With(d.plan.ForEncoders(nodes))
+	if p.cfg.Encoder != nil {
+		ignored, err := p.cfg.Encoder.TrySettings(ctx, d.plan)
+		if seen = append(seen, ignored...); err != nil {
+			return ingest.UserError(err)
+		}
+	}
 	if d.plan.Options != asked {
 		if err = d.describe(*item); asked.Crop == spec.CropAuto {
 			seen = append(seen, d.plan.BarsNote())

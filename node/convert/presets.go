@@ -71,14 +71,22 @@ func CheckRule(r *state.ConversionRule) error {
 	}
 	o := to.Options
 	harmless := spec.Options{
-		VideoCodec:  o.VideoCodec,
-		AudioCodec:  o.AudioCodec,
-		CRF:         o.CRF,
-		Preset:      o.Preset,
-		Profile:     o.Profile,
-		TargetSSIM:  o.TargetSSIM,
-		Copy:        o.Copy,
-		Compression: o.Compression,
+		VideoCodec:       o.VideoCodec,
+		AudioCodec:       o.AudioCodec,
+		CRF:              o.CRF,
+		Preset:           o.Preset,
+		Profile:          o.Profile,
+		TargetSSIM:       o.TargetSSIM,
+		TargetVMAF:       o.TargetVMAF,
+		TargetXPSNR:      o.TargetXPSNR,
+		PerScene:         o.PerScene,
+		Tune:             o.Tune,
+		Level:            o.Level,
+		MaxBitrate:       o.MaxBitrate,
+		KeyframeInterval: o.KeyframeInterval,
+		EncoderParams:    o.EncoderParams,
+		Copy:             o.Copy,
+		Compression:      o.Compression,
 	}
 	switch {
 	case o.From != 0 || o.To != 0:
@@ -86,9 +94,10 @@ func CheckRule(r *state.ConversionRule) error {
 	case !r.Replace:
 	case to.Format.Kind == media.Audio && to.Format.Name != "flac":
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
-	case o != harmless:
+	case o != harmless || to.Video.FilmGrain != 0:
 		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space, or use only the options "+
-			"video_codec, audio_codec, crf, target_ssim, preset, profile, copy and compression")
+			"video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, "+
+			"keyframe_interval, encoder_params, copy and compression")
 	}
 	return nil
 }

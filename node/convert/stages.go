@@ -35,6 +35,8 @@ func (p *Planner) planStages(ctx context.Context, item *state.Media, d *draft) e
 	switch {
 	case d.estimate:
 		p.planEstimate(d, p.samples(ctx, item, before))
+	case d.plan.Video.PerScene && d.whole == "": // each segment searches by itself
+		d.addEncode(encode.tasks, 1)
 	case d.plan.SearchesCRF():
 		d.addSamples(p.samples(ctx, item, before), 0, plan.SearchRounds, 1)
 		d.addEncode(encode.tasks, plan.SearchRounds)

@@ -59,6 +59,9 @@ func (r *Runner) CheckEncoders(names []string) error {
 }
 
 func NoEncoderError(name string) error {
+	if hint, ok := metricHints[Metric(name)]; ok {
+		return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node cannot measure " + Metric(name).Label() + ". " + hint}
+	}
 	return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + encoderName(name) + ". " + installHint}
 }
 
@@ -85,6 +88,9 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		if codec, ok := strings.CutSuffix(name, AnyHardware("")); ok {
 			return "No available node has a hardware encoder for " + codec + ". Start such a node, or convert in software."
 		}
+		if hint, ok := metricHints[Metric(name)]; ok {
+			return "No available node can measure " + Metric(name).Label() + ". " + hint
+		}
 		if name == AudioByTrack {
 			return "The available nodes are too old to keep the audio of this file. Upgrade malla on them."
 		}
@@ -106,6 +112,7 @@ var encoderTable = []string{
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
 	Chromaprint, OpenH264, SoftwareH264,
 	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack, ExactPicture,
+	"ac3", "eac3", string(XPSNR), string(VMAF), "av1_hardware", "av1_nvenc", "av1_qsv", "av1_vaapi", "av1_amf",
 }
 
 // Chromaprint is the muxer that makes audio fingerprints. Many builds of FFmpeg lack it. It is listed

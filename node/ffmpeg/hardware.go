@@ -2,11 +2,9 @@ package ffmpeg
 
 import (
 	"context"
-	"math"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -14,14 +12,10 @@ import (
 
 // A HardwareEncoder is one of ffmpeg's hardware video encoders.
 type HardwareEncoder struct {
-	Name    string
-	Codec   string                    // what ffprobe calls the result
-	device  string                    // render node, for VA-API
-	cuda    bool                      // it uses NVIDIA's driver
-	filters string                    // appended to the video filters to upload the frames
-	pixFmt  string                    // pixel format, if ffmpeg uploads the frames itself
-	quality func(crf string) []string // translates a software crf
-	rate    []string                  // options to add to -b:v
+	Name   string
+	Codec  string // what ffprobe calls the result
+	device string // render node, for VA-API
+	vendor *vendor
 }
 
 // Linux has a render node for each graphics card.
@@ -38,60 +32,21 @@ func (h HardwareEncoder) DeviceArgs() []string {
 	return []string{"-vaapi_device", h.device}
 }
 
-// globalQuality names its stream, or it would also apply to the audio, and libopus would fail.
-const globalQuality = "-global_quality:v:0"
-
-// quantizer converts a crf to VA-API's scale, which ends at 255 for VP9. Zero would mean the default.
-func quantizer(codec, crf string) string {
-	n, _ := strconv.Atoi(crf)
-	if codec == "vp9" {
-		n *= 4
-	}
-	return strconv.Itoa(max(1, n))
-}
-
-func nvenc(name, codec string) HardwareEncoder {
-	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p", cuda: true,
-		quality: func(crf string) []string { return []string{"-rc", "vbr", "-cq", crf, "-b:v", "0"} },
-		rate:    []string{"-rc", "vbr"}}
-}
-
-func qsv(name, codec string) HardwareEncoder {
-	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "nv12",
-		quality: func(crf string) []string { return []string{globalQuality, crf} }}
-}
-
-func vaapi(name, codec string) HardwareEncoder {
-	return HardwareEncoder{Name: name, Codec: codec, device: firstRenderNode, filters: "format=nv12,hwupload",
-		quality: func(crf string) []string { return []string{"-rc_mode", "CQP", globalQuality, quantizer(codec, crf)} },
-		rate:    []string{"-rc_mode", "VBR"}}
-}
-
-func amf(name, codec string) HardwareEncoder {
-	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p",
-		quality: func(crf string) []string { return []string{"-rc", "cqp", "-qp_i", crf, "-qp_p", crf} },
-		rate:    []string{"-rc", "vbr_peak"}}
-}
-
-func videoToolbox(name, codec string) HardwareEncoder {
-	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p",
-		quality: func(crf string) []string { return []string{"-q:v:0", toolboxQuality(crf)} }}
-}
-
-// toolboxQuality converts a crf (0 to 51, lower is better) to Apple's scale (up to 100, higher is
-// better).
-func toolboxQuality(crf string) string {
-	n, _ := strconv.Atoi(crf)
-	return strconv.Itoa(max(1, 100-int(math.Round(float64(n)*100/51))))
-}
-
 // hardwareEncoders lists the supported hardware encoders in order of preference.
-var hardwareEncoders = []HardwareEncoder{
-	nvenc("h264_nvenc", "h264"), nvenc("hevc_nvenc", "hevc"),
-	qsv("h264_qsv", "h264"), qsv("hevc_qsv", "hevc"), qsv("vp9_qsv", "vp9"),
-	vaapi("h264_vaapi", "h264"), vaapi("hevc_vaapi", "hevc"), vaapi("vp9_vaapi", "vp9"),
-	amf("h264_amf", "h264"), amf("hevc_amf", "hevc"),
-	videoToolbox("h264_videotoolbox", "h264"), videoToolbox("hevc_videotoolbox", "hevc"),
+var hardwareEncoders = slices.Concat(
+	nvenc.encoders("nvenc", "h264 hevc av1"), qsv.encoders("qsv", "h264 hevc vp9 av1"), vaapi.encoders("vaapi", "h264 hevc vp9 av1"),
+	amf.encoders("amf", "h264 hevc av1"), videoToolbox.encoders("videotoolbox", "h264 hevc"),
+)
+
+func (v *vendor) encoders(suffix, codecs string) (all []HardwareEncoder) {
+	for codec := range strings.FieldsSeq(codecs) {
+		h := HardwareEncoder{Name: codec + "_" + suffix, Codec: codec, vendor: v}
+		if v.pixFmt == "" {
+			h.device = firstRenderNode
+		}
+		all = append(all, h)
+	}
+	return all
 }
 
 // hardwareNamed finds an encoder by its name.
@@ -101,22 +56,6 @@ func hardwareNamed(name string) (HardwareEncoder, bool) {
 		return HardwareEncoder{}, false
 	}
 	return hardwareEncoders[i], true
-}
-
-// Args returns the arguments that filter and encode the video. If bitrate is empty, crf applies.
-func (h HardwareEncoder) Args(filter string, crf int, bitrate string) []string {
-	if h.filters != "" {
-		filter += "," + h.filters
-	}
-	args := []string{"-filter:v:0", filter}
-	if h.pixFmt != "" {
-		args = append(args, "-pix_fmt:v:0", h.pixFmt)
-	}
-	args = append(args, "-c:v:0", h.Name)
-	if bitrate != "" {
-		return append(append(args, h.rate...), "-b:v", bitrate)
-	}
-	return append(args, h.quality(strconv.Itoa(crf))...)
 }
 
 // Profile returns the encoder's name for an H.264 profile. Some know only constrained baseline,
@@ -204,7 +143,7 @@ func (r *Runner) tryHardware(ctx context.Context, h HardwareEncoder) bool {
 func tryArgs(h HardwareEncoder) []string {
 	args := append(lavfiArgs(), h.DeviceArgs()...)
 	args = append(args, "-f", "lavfi", "-i", "testsrc2=size=256x256:rate=10:duration=0.5", "-map", "0:v")
-	args = append(args, h.Args("null", 23, "")...)
+	args = append(args, h.Args("null", HardwareSettings{CRF: 23, Speed: MediumSpeed})...)
 	return append(args, "-f", "null", "-")
 }
 

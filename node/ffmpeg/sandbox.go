@@ -28,7 +28,7 @@ func (c child) sandboxRules() sandbox.Cell {
 	cell := sandbox.Cell{Programs: programPaths(c.path), Read: slices.Clone(c.reads), Cards: c.usesGPU} // a feeder shares reads
 	cell.CUDA = c.usesGPU && slices.ContainsFunc(c.args, func(arg string) bool {
 		h, _ := hardwareNamed(arg)
-		return h.cuda
+		return h.vendor == nvenc
 	})
 	switch {
 	case c.own:

@@ -77,7 +77,12 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if tooOld(t.Version) {
 		return Tools{}, fmt.Errorf("%w: version %s is too old, install %d.%d or newer", ErrMissing, t.Version, oldestMajor, oldestMinor)
 	}
-	libraries := slices.DeleteFunc([]string{Chromaprint, Libass}, func(name string) bool { return !slices.Contains(strings.Fields(out), "--enable-"+name) })
+	libraries := slices.DeleteFunc([]string{Chromaprint, Libass, string(VMAF)}, func(name string) bool {
+		return !slices.Contains(strings.Fields(out), "--enable-"+name)
+	})
+	if t.dialect.crops { // both came with 7.1
+		libraries = append(libraries, string(XPSNR))
+	}
 	if noEncoders != nil {
 		return Tools{}, noEncoders
 	}

@@ -63,6 +63,7 @@ type Stream struct {
 	Title        string  `json:"title,omitempty"` // of a track, such as "Commentary"
 	Cover        bool    `json:"cover,omitempty"` // cover art rather than video
 	Default      bool    `json:"default,omitempty"`
+	Variant      int     `json:"-"` // in a plan: the position from 1 among the audio tracks that a user has listed, of which several may have one source
 	Traits
 }
 

@@ -3,6 +3,7 @@
 package check
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -36,11 +37,11 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 	copied, short := c.Kept.Copied(), false
 	if !c.NonVideo {
 		c.Out.Streams = c.withEmptySounds()
-		strict := copied.Film || copied.Sound && !c.Plan.MustCopyAudio()
+		strict := copied.Film && !c.Plan.MustCopyVideo() || copied.Sound && len(c.Plan.OptionalCopies(c.Kept)) > 0
 		if strict {
 			err = checkCopy(c.Plan, c.Out.Info, copied, c.Run.Frames)
 		} else {
-			err = Output(c.Plan, c.Out.Info)
+			err = cmp.Or(checkEditList(c.Plan, c.Out.Info, copied, c.Run.Frames), Output(c.Plan, c.Out.Info))
 		}
 		if !strict && errors.Is(err, ffmpeg.ErrShort) {
 			notes, short, err = []note.Note{c.EndNote(c.Plan.Duration())}, true, nil // a damaged input is converted as far as possible
@@ -57,9 +58,9 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 	for _, f := range c.flaws() {
 		bad := &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The output does not match the input. " + f.note.Text, Log: c.Run.Log}
 		switch {
-		case f.of.Type == "audio" && c.Kept.Copies(f.of) && !c.Plan.MustCopyAudio():
+		case f.of.Type == "audio" && c.Kept.Copies(f.of) && !c.Plan.MustCopy(f.of):
 			return nil, &CopiedAudioError{bad, f.of.Index}
-		case f.grave && !damaged, f.of.Type == "video" && copied.Film:
+		case f.grave && !damaged, f.of.Type == "video" && copied.Film && !c.Plan.MustCopyVideo():
 			return nil, bad
 		case !short:
 			notes = append(notes, f.note)

@@ -13,18 +13,26 @@ import (
 // padding that the old container marked to be skipped.
 const copySlack = 0.12
 
-// checkCopy is stricter than [Output]. If the new container ignores the old one's
-// edit list, the copy shows frames that were meant to be hidden. Such a video has more frames than
-// its duration accounts for.
-func checkCopy(p plan.Plan, out media.Info, copied spec.Copying, frames int64) error {
-	if err := Output(p, out); err != nil {
-		return err
-	}
+// checkEditList finds a copy that shows frames which were meant to be hidden, because the new container ignores the old one's
+// edit list. Such a video has more frames than its duration accounts for.
+func checkEditList(p plan.Plan, out media.Info, copied spec.Copying, frames int64) error {
 	film, _ := p.Input.Video()
 	miscounted := film.Duration > 0 && math.Abs(film.FPS*film.Duration-float64(frames)) > 1.5
 	if copied.Film && p.Input.Container == media.MOV && out.Container != media.MOV && miscounted {
 		return badOutput("it shows what the input's edit list hides")
 	}
+	return nil
+}
+
+// checkCopy is stricter than [Output].
+func checkCopy(p plan.Plan, out media.Info, copied spec.Copying, frames int64) error {
+	if err := Output(p, out); err != nil {
+		return err
+	}
+	if err := checkEditList(p, out, copied, frames); err != nil {
+		return err
+	}
+	film, _ := p.Input.Video()
 	slack := copySlack
 	if copied.Film {
 		slack += frameDuration(film)

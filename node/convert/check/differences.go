@@ -8,7 +8,6 @@ import (
 
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
-	"malla/node/convert/spec"
 	"malla/node/media"
 	"malla/node/media/tagmap"
 )
@@ -63,7 +62,7 @@ func (c Comparison) TagNotes(retag map[string]string) []note.Note {
 	}
 	var named []string
 	count, camera := 0, c.Plan.KeepsCamera(c.Kept)
-	newGain := c.Plan.Audio.Loudness != 0 || c.Plan.Format.Name == spec.Opus.ID // Opus has its own tags, without peaks
+	newGain := c.Plan.Audio.Loudness != 0 || c.Plan.Format.Kind == media.Audio && c.Plan.Audio.IsChosenOpus() // Opus has its own tags, without peaks
 	for _, name := range c.In.TagNames {
 		if known[name] || newGain && slices.Contains(plan.GainTags, name) || !camera && plan.HasCameraTags(c.In.Info) &&
 			slices.Contains(plan.CameraTags, name) {

@@ -38,19 +38,7 @@ func Output(p plan.Plan, out media.Info) error {
 			return err
 		}
 	}
-	if src, hasSound := p.MainAudio(); hasSound {
-		sound, ok := out.Audio()
-		switch {
-		case !ok || !mayWriteAudio(p, sound.Codec):
-			return badOutput("its audio is not " + p.Audio.Codec.ID)
-		case p.Audio.Channels != 0 && sound.Channels != p.Audio.Channels:
-			return badOutput(fmt.Sprintf("its audio has %d channels instead of %d", sound.Channels, p.Audio.ChannelsOf(src)))
-		}
-		if got, want := plan.CountAudioTracks(out), len(p.Tracks.Sounds()); got < want {
-			return badOutput(fmt.Sprintf("it has %d audio tracks instead of %d", got, want))
-		}
-	}
-	if err := checkSamples(p, out); err != nil {
+	if err := checkSounds(p, out); err != nil {
 		return err
 	}
 	if p.SizeMB != 0 && out.Size > p.SizeLimit() {
@@ -84,8 +72,14 @@ func checkVideo(p plan.Plan, out media.Info) error {
 		return badOutput("its video is not " + p.Video.Codec.ID)
 	}
 	w, h := p.Video.Size()
+	if p.MustCopyVideo() {
+		w, h = p.Video.Source.Size()
+	}
 	if outW, outH := film.Size(); outW != w || outH != h {
 		return badOutput("its video has the wrong resolution")
+	}
+	if p.Video.BitDepth != 0 && film.Depth() != strconv.Itoa(p.Video.BitDepth) {
+		return badOutput("its video has the wrong bit depth")
 	}
 	// The average frame rate of a second or less is unreliable.
 	if p.Video.FPS != 0 && film.FPS != 0 && out.Duration > 1 && math.Abs(film.FPS/p.Video.FPS-1) > 0.05 {
@@ -102,25 +96,28 @@ func endsEarly(p plan.Plan, out media.Info) note.Note {
 	return note.EndsEarly.With(note.Decimal(out.Duration, 1), note.Decimal(p.Duration(), 1))
 }
 
-// mayWriteAudio reports whether an audio track of the output can have a codec. The node that joins
-// segments does not know which tracks had to be mended.
-func mayWriteAudio(p plan.Plan, codec string) bool {
-	copied := p.Tracks.CopiedSounds()
-	return codec == p.Audio.Codec.ID && !p.MustCopyAudio() ||
-		slices.ContainsFunc(p.Input.Streams, func(st media.Stream) bool {
-			return (st.Codec == codec || st.Codec == "mp2" && codec == "mp3") && slices.Contains(copied, st.Index) // MP4 has one name for both
-		})
-}
-
-// checkSamples returns [ffmpeg.ErrBadOutput] if a track of the output lacks the requested sample rate or bit depth.
-func checkSamples(p plan.Plan, out media.Info) error {
-	for _, st := range out.Streams {
+// checkSounds returns [ffmpeg.ErrBadOutput] if an audio track is missing, or lacks its codec or what the user has asked for.
+func checkSounds(p plan.Plan, out media.Info) error {
+	want := p.Tracks.Sounds()
+	got := slices.DeleteFunc(slices.Clone(out.Streams), func(s media.Stream) bool { return !s.IsAudio() })
+	if len(want) > 0 && len(got) == 0 {
+		return badOutput("its audio is not " + p.Audio.For(want[0]).Codec.ID)
+	}
+	if len(got) < len(want) {
+		return badOutput(fmt.Sprintf("it has %d audio tracks instead of %d", len(got), len(want)))
+	}
+	for i, in := range want {
+		a, sound := p.Audio.For(in), got[i]
+		copied := p.Tracks.Copies(in) && (sound.Codec == in.Codec || in.Codec == "mp2" && sound.Codec == "mp3") // MP4 has one name for both
 		switch {
-		case st.IsAudio() && st.SampleRate != p.Audio.SampleRateOf(st):
+		case !copied && (sound.Codec != a.Codec.ID || p.MustCopy(in)): // the node that joins segments does not know which tracks were mended
+			return badOutput("its audio is not " + a.Codec.ID)
+		case a.Channels != 0 && sound.Channels != a.Channels:
+			return badOutput(fmt.Sprintf("its audio has %d channels instead of %d", sound.Channels, a.ChannelsOf(in)))
+		case a.SampleRate != 0 && sound.SampleRate != a.SampleRate:
 			return badOutput("its audio has the wrong sample rate")
-		case st.IsAudio() && p.Audio.BitDepth != 0 && st.SampleFormat() != strconv.Itoa(p.Audio.BitDepth),
-			st.IsVideo() && p.Video.BitDepth != 0 && st.Depth() != strconv.Itoa(p.Video.BitDepth):
-			return badOutput("its " + st.Type + " has the wrong bit depth")
+		case a.BitDepth != 0 && sound.SampleFormat() != strconv.Itoa(a.BitDepth):
+			return badOutput("its audio has the wrong bit depth")
 		}
 	}
 	return nil

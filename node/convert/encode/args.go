@@ -5,6 +5,7 @@ import (
 
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
+	"malla/node/media"
 )
 
 // outputArgs returns the arguments for the ffmpeg that writes the output: input restrictions,
@@ -37,6 +38,9 @@ func inputArgs(args []string, a attempt) []string {
 		args = append(args, ffmpeg.OneFormatArgs...)
 	}
 	args = append(args, a.DiscontinuityArgs()...)
+	if a.plan.MustCopyVideo() && (a.Info.Container == media.AVI || a.Info.Container.IsMPEG()) { // they leave out timestamps that others need
+		args = append(args, "-fflags", "+genpts")
+	}
 	args = append(args, a.keepUnlabelledArgs()...)
 	args = append(args, a.hwEncoder.DeviceArgs()...)
 	args = append(args, "-threads", strconv.Itoa(min(threadsToFill(a.Threads), ffmpeg.MaxDecoderThreads)))

@@ -133,6 +133,9 @@ func frameOffset(x media.Index, j Join, picture int) int64 {
 	return media.Rescale(x.Pictures[picture]-x.Pictures[j.Segments[0].From], x.TimeBase, media.Microseconds)
 }
 
+// partsGuardArgs restrict an input that lists segments.
+var partsGuardArgs = ffmpeg.OwnGuardArgs("concat", "concat", string(media.MOV), ffmpeg.DemuxerNames[media.MOV], string(ffmpeg.NUT))
+
 // joinArgs returns the arguments for the ffmpeg that joins the segments. Dispositions are set again
 // because ffmpeg picks its own when it merges streams.
 func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
@@ -144,7 +147,7 @@ func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
 	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds)
 	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp",
 		"1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
-	args = append(args, ffmpeg.OwnGuardArgs("concat", "concat", string(media.MOV), ffmpeg.DemuxerNames[media.MOV], string(ffmpeg.NUT))...)
+	args = append(args, partsGuardArgs...)
 	args = append(args, "-safe", "0", "-i", "file:"+list)
 	args = append(args, "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp", "1")
 	args = append(args, ffmpeg.OwnGuardArgs(rest.container, ffmpeg.DemuxerNames[media.MOV], "matroska,webm", string(tagsOnly))...)

@@ -36,8 +36,8 @@ type attempt struct {
 
 	// The current pass, and what earlier ones have measured.
 	pass     int              // 1 or 2 in two-pass encoding; otherwise 0
-	measured map[int]loudness // by stream index; silent streams are absent
-	excess   map[int]float64  // decibels by which streams above full scale are lowered, by stream index
+	measured map[int]loudness // by [soundKey]; silent streams are absent
+	excess   map[int]float64  // decibels by which streams above full scale are lowered, by [soundKey]
 
 	room       int64 // see [attempt.indexRoom]
 	part       plan.Part

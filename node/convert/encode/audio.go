@@ -20,22 +20,34 @@ func (e *Encoder) Audio(ctx context.Context, t Task, progress func(ffmpeg.Progre
 	if err != nil {
 		return Report{}, err
 	}
-	if encoder := t.Request.Audio.Codec.Encoder; !e.runner.Has(encoder) {
-		return Report{}, &ffmpeg.Error{Kind: ffmpeg.NoEncoder, Msg: fmt.Sprintf("FFmpeg on this node has no encoder %s.", encoder)}
+	if err := e.checkAudioEncoders(a); err != nil {
+		return Report{}, err
 	}
 	a = a.withoutVideo()
 	report, err := e.encode(ctx, a, progress)
 	if err != nil {
 		return report, err
 	}
-	copiesOpus := slices.ContainsFunc(a.tracks.Sounds(), func(sound media.Stream) bool { return sound.Codec == spec.Opus.ID && a.tracks.Copies(sound) })
-	if rest := nonVideoTarget(a); rest.shift != 0 && (copiesOpus || a.plan.Audio.Codec.ID == spec.Opus.ID) {
+	hasOpus := slices.ContainsFunc(a.tracks.Sounds(), func(sound media.Stream) bool {
+		return sound.Codec == spec.Opus.ID && a.tracks.Copies(sound) || a.plan.Audio.For(sound).Codec.ID == spec.Opus.ID
+	})
+	if rest := nonVideoTarget(a); rest.shift != 0 && hasOpus {
 		err = e.fixOpusDelay(ctx, a, rest)
 	}
 	if err != nil {
 		e.runner.Discard(a.Output)
 	}
 	return report, err
+}
+
+// checkAudioEncoders returns [ffmpeg.ErrNoEncoder] if this node cannot encode an audio track. Even a copy may need mending.
+func (e *Encoder) checkAudioEncoders(a attempt) error {
+	for _, sound := range append(a.tracks.Sounds(), media.Stream{}) {
+		if encoder := a.plan.Audio.For(sound).Codec.Encoder; !e.runner.Has(encoder) {
+			return &ffmpeg.Error{Kind: ffmpeg.NoEncoder, Msg: fmt.Sprintf("FFmpeg on this node has no encoder %s.", encoder)}
+		}
+	}
+	return nil
 }
 
 // fixOpusDelay makes the timestamps of a Matroska file read back correctly. Some FFmpeg releases

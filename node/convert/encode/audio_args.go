@@ -22,7 +22,7 @@ func audioArgs(a attempt) []string {
 	for i, sound := range a.tracks.Sounds() {
 		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) {
 			args = append(args, "-c"+at, "copy")
-		} else if joined, ok := a.joined[sound.Index]; ok { // recent muxers of MP4 derive the precision of edit lists from the time base
+		} else if joined, ok := a.joinedFor(sound); ok { // recent muxers of MP4 derive the precision of edit lists from the time base
 			args = append(args, "-c"+at, "copy", "-time_base"+at, "1/"+strconv.FormatInt(joined.rate, 10))
 		} else {
 			args = append(args, audioTrackArgs(a, at, sound)...)
@@ -33,6 +33,7 @@ func audioArgs(a attempt) []string {
 
 // audioTrackArgs returns the arguments that encode the output track with the specifier at.
 func audioTrackArgs(a attempt, at string, sound media.Stream) []string {
+	a.plan.Audio = a.plan.Audio.For(sound)
 	codec := a.plan.Audio.Codec
 	args := []string{"-c" + at, codec.Encoder}
 	switch {
@@ -52,7 +53,7 @@ func audioTrackArgs(a attempt, at string, sound media.Stream) []string {
 		args = append(args, "-ar"+at, strconv.Itoa(a.plan.Audio.SampleRate))
 	case codec.MinBitrate == 0 && sound.SampleRate > media.MaxSampleRate: // DSD: no player supports such rates
 		args = append(args, "-ar"+at, strconv.Itoa(lowered(sound.SampleRate)))
-	case a.plan.Format.Name == spec.Opus.ID: // FFmpeg would choose the nearest rate, even a lower one
+	case a.plan.Audio.IsChosenOpus(): // FFmpeg would choose the nearest rate, even a lower one
 		args = append(args, "-ar"+at, "48000")
 	case codec.Encoder != spec.Vorbis.Encoder:
 	case a.plan.Audio.Bitrate != 0 && (sound.SampleRate < 40_000 || sound.SampleRate > 50_000):
@@ -77,6 +78,7 @@ func lowered(rate int) int {
 // audioFilter returns the filters that fill a track's gaps, convert it to a channel layout that the
 // encoder accepts, cut off its end and set its volume. Each ends with a comma.
 func audioFilter(a attempt, sound media.Stream) string {
+	a.plan.Audio = a.plan.Audio.For(sound)
 	_, filter := a.plan.Audio.Codec.InputLayout(sound)
 	if a.fed { // the pipe has no labels, and rounds timestamps
 		filter = ffmpeg.LabelFilter(sound.Layout) + filter
@@ -94,10 +96,10 @@ func audioFilter(a attempt, sound media.Stream) string {
 		filter += "aformat=channel_layouts=" + layouts + ","
 	}
 	filter += a.gaplessFilter() + a.cut("atrim")
-	if heard, ok := a.measured[sound.Index]; ok {
+	if heard, ok := a.measured[soundKey(sound)]; ok {
 		filter += heard.filter(a.plan.Audio.Loudness, sound.SampleRate) + ","
 	}
-	if excess, ok := a.excess[sound.Index]; ok {
+	if excess, ok := a.excess[soundKey(sound)]; ok {
 		filter += "aformat=sample_fmts=flt," + gainFilter(-excess) + ","
 	}
 	return filter
@@ -105,6 +107,9 @@ func audioFilter(a attempt, sound media.Stream) string {
 
 // audioCopyArgs returns what copied tracks need, also when segments are joined.
 func audioCopyArgs(c plan.Tracks, into media.Container) (args []string) {
+	if into == media.MOV && slices.ContainsFunc(c, func(t plan.Track) bool { return t.Encoder == spec.FLAC.Encoder }) {
+		args = append(args, "-strict", "experimental")
+	}
 	for i, sound := range c.Sounds() {
 		if !c.Copies(sound) {
 			continue
@@ -146,8 +151,11 @@ func bitDepthArgs(a plan.Audio, at string) []string {
 // ditherFilter returns the last filter of a track that the user reduces to 16 bits. Plain rounding
 // would distort quiet passages.
 func (a attempt) ditherFilter(sound media.Stream) string {
-	if _, deeper := spec.PCMFor[sound.SampleFormat()]; !deeper || a.plan.Options.BitDepth != 16 {
+	if _, deeper := spec.PCMFor[sound.SampleFormat()]; !deeper || a.plan.Audio.BitDepth != 16 {
 		return ""
 	}
 	return "aresample=" + strconv.Itoa(cmp.Or(a.plan.Audio.SampleRate, lowered(sound.SampleRate))) + ":osf=s16:dither_method=triangular,"
 }
+
+// soundKey identifies an audio track of the output. Unless the user lists them, it is the index of its source.
+func soundKey(sound media.Stream) int { return 1000*sound.Variant + sound.Index }

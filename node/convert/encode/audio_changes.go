@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -30,19 +31,19 @@ func (p *passes) run(ctx context.Context, a attempt) (plan.Tracks, error) {
 	if err != nil {
 		return a.tracks, err
 	}
-	a.Info.Streams, a.plan.Tracks = slices.Clone(a.Info.Streams), slices.Clone(a.plan.Tracks)
+	a.Info.Streams = slices.Clone(a.Info.Streams)
 	best, fed := a.tracks.Sounds(), a.tracks.Sounds()
 	for i, sound := range a.tracks.Sounds() {
 		best[i] = seen.best(sound)
 		if a.tracks.Copies(sound) {
 			continue
 		}
-		fed[i] = asFed(a.plan.Audio, best[i])
+		fed[i] = asFed(a.plan.Audio.For(sound), best[i])
 		if at := slices.Index(a.Info.Streams, sound); at >= 0 {
-			a.Info.Streams[at], a.plan.Tracks[at].Stream = fed[i], fed[i]
+			a.Info.Streams[at] = fed[i]
 		}
 	}
-	a.plan.Input = a.Info // planning again would forget the range of a sample
+	a.plan.Input, a.plan.Tracks = a.Info, a.plan.Tracks.WithSounds(fed) // planning again would forget the range of a sample
 	a.fed, a.tracks = true, a.tracks.WithSounds(fed)
 	return a.tracks.WithSounds(best), p.write(ctx, a)
 }
@@ -105,7 +106,7 @@ func (p *passes) withAudioSource(m ffmpeg.Invocation, a attempt) ffmpeg.Invocati
 	if a.fed {
 		sounds := a.tracks.EncodedSounds()
 		m.Feeder = slices.Concat(decodingArgs(ffmpeg.QuietArgs("error", 1), a), ffmpeg.FeederArgs(sounds, p.mistimedFilter), timelineArgs(a))
-		m.Args = readFeed(m.Args, sounds)
+		m.Args = readFeed(m.Args)
 	}
 	if a.fed || a.skipVideo || a.plan.IsTrimmed() && a.tracks.Film() == nil {
 		m.Args = slices.Concat(m.Args, timelineArgs(a))
@@ -206,8 +207,11 @@ func (seen audioFormats) best(sound media.Stream) media.Stream {
 	return sound
 }
 
-// readFeed changes args to take the tracks from a feeder instead of the first input.
-func readFeed(args []string, sounds []media.Stream) []string {
+// fedTrack begins the specifier of a track of the feeder, until [readFeed] knows the number of that input.
+const fedTrack = "feed:"
+
+// readFeed adds the input from a feeder to args.
+func readFeed(args []string) []string {
 	args = slices.Clone(args)
 	inputs, end := 0, 0
 	for i, arg := range args {
@@ -215,8 +219,8 @@ func readFeed(args []string, sounds []media.Stream) []string {
 		case "-i":
 			inputs, end = inputs+1, i+2
 		case "-map":
-			if n := slices.IndexFunc(sounds, func(s media.Stream) bool { return ffmpeg.StreamSpec(s) == args[i+1] }); n >= 0 {
-				args[i+1] = fmt.Sprintf("%d:%d", inputs, n)
+			if n, ok := strings.CutPrefix(args[i+1], fedTrack); ok {
+				args[i+1] = fmt.Sprintf("%d:%s", inputs, n)
 			}
 		}
 	}

@@ -20,13 +20,13 @@ import (
 // has no timestamps, nor has PCM in MOV, and only MP4 and MOV can hide the start of a track.
 func (e *Encoder) checkCopiedTimes(ctx context.Context, a attempt) error {
 	into := a.plan.Format.Container
-	if !a.plan.MustCopyAudio() || a.plan.Format.Kind != media.Video {
+	if a.plan.Format.Kind != media.Video {
 		return nil
 	}
 	sounds := a.plan.Tracks.Sounds()
 	for i, sound := range sounds {
 		gapless, mayHide := into == media.AVI || into == media.MOV && spec.IsPCM(sound.Codec), a.Info.Container == media.MOV
-		if !gapless && !mayHide {
+		if !a.plan.MustCopy(sound) || !gapless && !mayHide {
 			continue
 		}
 		priming := 0.25 // seconds that an encoder may hide

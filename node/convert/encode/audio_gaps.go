@@ -49,7 +49,7 @@ func (a attempt) fillOptions(sound media.Stream) string {
 func (a attempt) gapFilter(sound media.Stream) string {
 	// aresample holds all of a gap in memory, twice. A longer one is filled in several steps.
 	const sampleBytes = 8
-	longest := max(1, ffmpeg.MaxAlloc/2/sampleBytes/max(1, max(sound.Channels, a.plan.Audio.Channels)*sound.SampleRate)-1)
+	longest := max(1, ffmpeg.MaxAlloc/2/sampleBytes/max(1, max(sound.Channels, a.plan.Audio.For(sound).Channels)*sound.SampleRate)-1)
 	first := "T"
 	if a.padsStart(sound) {
 		first = fmt.Sprintf("min(T,%d)", longest)

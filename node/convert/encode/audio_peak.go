@@ -21,7 +21,7 @@ func peakMeter(sound media.Stream) string {
 	return peakMeterName(sound) + "=measure_perchannel=none:measure_overall=Peak_level"
 }
 
-func peakMeterName(sound media.Stream) string { return "astats@s" + strconv.Itoa(sound.Index) }
+func peakMeterName(sound media.Stream) string { return "astats@s" + strconv.Itoa(soundKey(sound)) }
 
 var peakLevel = regexp.MustCompile(`^.*Peak level dB: (\S+)`)
 

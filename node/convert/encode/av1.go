@@ -2,7 +2,6 @@ package encode
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"malla/node/convert/plan"
@@ -10,21 +9,17 @@ import (
 	"malla/node/media"
 )
 
-// The speeds of the AV1 encoders for each of the [spec.Presets].
-var (
-	svtSpeeds = []string{"12", "11", "10", "9", "8", "7", "6", "4", "2"}
-	aomSpeeds = []string{"8", "8", "7", "6", "6", "5", "4", "3", "2"}
-)
+// aomSpeeds has the speed of libaom for each of the [spec.Presets].
+var aomSpeeds = []string{"8", "8", "7", "6", "6", "5", "4", "3", "2"}
 
 // av1Args returns the options of an AV1 encoder, apart from its rate control.
 func av1Args(v plan.Video, threads int) []string {
-	speed := slices.Index(spec.Presets, v.Preset)
 	args := []string{"-g:v:0", strconv.Itoa(v.KeyInterval())}
 	if v.Codec.Name == spec.AOMAV1.Name {
-		return append(args, "-cpu-used", aomSpeeds[speed], "-row-mt", "1")
+		return append(args, "-cpu-used", aomSpeeds[v.Speed()], "-row-mt", "1")
 	}
 	// Without pin=0, some releases run all encoders of a machine on its first processors.
-	return append(args, "-preset", svtSpeeds[speed], "-svtav1-params", "lp="+strconv.Itoa(threads)+":pin=0"+svtLight(v)+rateParams(v))
+	return append(args, "-preset", strconv.Itoa(v.SVTSpeed()), "-svtav1-params", "lp="+strconv.Itoa(threads)+":pin=0"+svtLight(v)+rateParams(v)+chosenParams(v))
 }
 
 // svtLight is like [x265Light].

@@ -36,8 +36,10 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 		return err
 	}
 	notes, err := c.Judge()
-	report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...)
-	return err
+	if report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...); err != nil {
+		return err
+	}
+	return e.checkCeiling(ctx, a, report)
 }
 
 // withTrueLength measures the input if the output is not as long as its header says, and nothing else is amiss. The

@@ -14,6 +14,8 @@
 package encode
 
 import (
+	"sync/atomic"
+
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -23,6 +25,7 @@ import (
 type Encoder struct {
 	runner *ffmpeg.Runner
 	checks checkBudget
+	tried  atomic.Pointer[triedSettings]
 }
 
 // New returns an Encoder that uses the runner.

@@ -17,16 +17,16 @@ import (
 // would find them too, but only after the video was encoded in vain.
 func (e *Encoder) tracksToMend(ctx context.Context, a attempt, in check.Description) (indexes []int) {
 	c := a.tracks
-	if len(c.CopiedSounds()) == 0 || !a.plan.MayMend() {
+	if len(a.plan.Mendable(c)) == 0 {
 		return nil
 	}
 	if in.Times == nil && c.Film() != nil && !c.Copied().Film { // the times of a fragmented file show in a copy
 		a.bare = true
 		trial, err := e.convertWithFallback(ctx, a.withoutVideo(), func(ffmpeg.Progress) {})
-		return slices.DeleteFunc(c.CopiedSounds(), func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
+		return slices.DeleteFunc(a.plan.Mendable(c), func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
 	}
 	for _, sound := range c.Sounds() {
-		if c.Copies(sound) && in.IsUneven(sound) {
+		if c.Copies(sound) && !a.plan.MustCopy(sound) && in.IsUneven(sound) {
 			indexes = append(indexes, sound.Index)
 		}
 	}
@@ -48,7 +48,7 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 	case ffmpeg.TooLarge, ffmpeg.DiskFull, ffmpeg.TimeLimit, ffmpeg.Stalled, ffmpeg.NoEncoder, ffmpeg.Memory:
 		return a, note.Note{}
 	}
-	if bad, ok := errors.AsType[*check.CopiedAudioError](err); ok && a.plan.MayMend() {
+	if bad, ok := errors.AsType[*check.CopiedAudioError](err); ok && !a.plan.Verbatim {
 		a.Findings.Mended = slices.Concat(a.Findings.Mended, []int{bad.Index})
 		return a, note.AudioMended.With()
 	}
@@ -56,10 +56,13 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 		a.hwEncoder, a.Request.Video.Encoder, a.Request.Options.Encoder = ffmpeg.HardwareEncoder{}, spec.Software, ""
 		return a, note.HardwareFailed.With()
 	}
-	if a.tracks.Copied().Film || len(a.tracks.CopiedSounds()) > 0 && !a.plan.MustCopyAudio() {
+	if a.tracks.Copied().Film && !a.plan.MustCopyVideo() || len(a.plan.OptionalCopies(a.tracks)) > 0 {
 		a.Request = a.Request.WithoutCopying()
-		if a.plan.MustCopyAudio() {
+		if len(a.plan.ForcedCopies(a.tracks)) > 0 && len(a.plan.OptionalCopies(a.tracks)) == 0 {
 			return a, note.VideoCopyFailed.With()
+		}
+		if a.plan.MustCopyVideo() {
+			return a, note.AudioMended.With()
 		}
 		return a, note.CopyFailed.With()
 	}

@@ -59,6 +59,7 @@ while [ $# -gt 0 ]; do
 	case "$1" in
 	h264_nvenc) args+=(libx264) ;;
 	-rc|-b:v) shift ;;
+	p[1-7]) args+=(ultrafast) ;;
 	-cq) args+=(-crf) ;;
 	*) args+=("$1") ;;
 	esac
@@ -117,5 +118,32 @@ case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; 
 	report, err := New(r).Convert(t.Context(), p, nil)
 	if err != nil || !strings.Contains(strings.Join(note.Texts(report.Notes), " "), "encoded in software") {
 		t.Errorf("%v: %q", err, note.Texts(report.Notes))
+	}
+}
+
+// The first two rows are the recipes of HandBrake and Tdarr for NVENC.
+func TestHardwareGetsTheSettingsInItsOwnWords(t *testing.T) {
+	for _, row := range []struct{ encoder, options, want string }{
+		{"hevc_nvenc", `"crf":27,"encoder_params":"rc-lookahead=10"`, "-rc vbr -cq 27 -b:v 0 -preset p4 -rc-lookahead 10"},
+		{"hevc_nvenc", `"video_bitrate":"4M","max_bitrate":"5200k","audio_codec":"copy"`, "-b:v 4000k -maxrate:v:0 5200k -bufsize:v:0 10400k"},
+		{"h264_nvenc", `"crf":0,"preset":"veryslow"`, "-cq 1 -b:v 0 -preset p7"},
+		{"hevc_nvenc", `"video_bit_depth":10`, "-pix_fmt:v:0 p010le"},
+		{"av1_nvenc", `"encoder_params":"keyint=9"`, "-g:v:0 9"},
+		{"av1_qsv", `"preset":"ultrafast"`, "-global_quality:v:0 32 -preset veryfast"},
+		{"h264_qsv", `"crf":0`, "-global_quality:v:0 1 "},
+		{"av1_vaapi", `"video_bit_depth":10,"preset":"slow"`, "format=p010le,hwupload -c:v:0 av1_vaapi -rc_mode CQP -global_quality:v:0 128 -compression_level:v:0 3"},
+		{"hevc_amf", `"preset":"slow","max_bitrate":"8M"`, "-rc vbr_peak -b:v 6000k -maxrate:v:0 8000k -bufsize:v:0 16000k -quality:v:0 quality"},
+		{"hevc_videotoolbox", `"crf":0,"video_bit_depth":10`, "-q:v:0 100 -profile:v:0 main10"},
+	} {
+		h := ffmpegtest.Hardware(t, row.encoder)
+		request, err := spec.NewRequest("mkv", []byte(`{"encoder":"hardware","video_codec":"`+h.Codec+`",`+row.options+`}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := newAttempt(Task{Params: ffmpeg.Params{Input: "/in", Output: "/out", Info: plantest.Film}, Request: request})
+		a.hwEncoder = h
+		if got := strings.Join(outputArgs(a), " "); !strings.Contains(got, row.want) {
+			t.Errorf("%s with %s: got %s, want %s in it", row.encoder, row.options, got, row.want)
+		}
 	}
 }

@@ -21,12 +21,12 @@ const (
 )
 
 // loudnessMeter returns the filter that measures a track's loudness. It gives the same result as
-// loudnorm, six times faster. Its summary is labelled with the stream index.
+// loudnorm, six times faster. Its summary is labelled with its [soundKey].
 func loudnessMeter(sound media.Stream) string {
 	return loudnessMeterName(sound) + "=peak=true:framelog=verbose"
 }
 
-func loudnessMeterName(sound media.Stream) string { return "ebur128@s" + strconv.Itoa(sound.Index) }
+func loudnessMeterName(sound media.Stream) string { return "ebur128@s" + strconv.Itoa(soundKey(sound)) }
 
 // limiter keeps audio below [peakCeiling] (10^(-1.5/20) = 0.8414). At 192 kHz it sees inter-sample
 // peaks. It looks 1 ms ahead.

@@ -72,6 +72,8 @@ func audioMapArgs(a attempt) []string {
 	for i, sound := range a.tracks.Sounds() {
 		args = append(args, "-map", a.soundSpec(sound))
 		switch at := "-disposition:a:" + strconv.Itoa(i); {
+		case sound.Variant != 0:
+			dispositions = append(dispositions, at, map[bool]string{true: "+default", false: "-default"}[sound.Default])
 		case (len(a.tracks.Sounds()) > 1 || a.plan.AudioLanguages != "") && sound.Index == heard.Index:
 			dispositions = append(dispositions, at, "+default")
 		case sound.Default && a.plan.AudioLanguages != "",
@@ -116,6 +118,8 @@ func subtitleFlagArgs(a attempt) []string {
 		}
 		if sub.Forced {
 			flags += "+forced"
+		} else if a.plan.SubtitleTracks != nil {
+			flags += "-forced"
 		}
 		if sub.HearingImpaired {
 			flags += "+hearing_impaired+captions" // MP4 needs both, and WebM has only the second

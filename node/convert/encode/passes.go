@@ -68,10 +68,10 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		a.measured, a.excess = map[int]loudness{}, map[int]float64{}
 		for _, sound := range a.tracks.Sounds() {
 			if heard, ok := parseLoudness(stderr, sound); ok && a.plan.Audio.Loudness != 0 { // silence stays silence
-				a.measured[sound.Index] = heard
+				a.measured[soundKey(sound)] = heard
 			}
 			if excess, ok := parseExcess(stderr, sound); ok && a.plan.Audio.MeasuresPeak(sound) {
-				a.excess[sound.Index] = excess
+				a.excess[soundKey(sound)] = excess
 				p.report.Lowered = max(p.report.Lowered, excess)
 			}
 		}

@@ -25,16 +25,27 @@ type Report struct {
 	Checking time.Duration
 
 	SSIM    float64       // of the video; 0: not measured
+	Score   float64       // likewise, in the metric of a target that is not SSIM
 	Scoring time.Duration // spent on measuring it; not part of Wall
+	Scenes  []plan.Scene  // of a segment with a CRF for each
 
-	KeyBytes     int64 // size of the first frame, if the SSIM was measured
-	copiedSounds []int // stream indexes
+	KeyBytes     int64               // size of the first frame, if the SSIM was measured
+	copiedSounds []int               // stream indexes
+	made         ffmpeg.StreamTiming // of a segment
 }
 
 // Measurement returns the result of encoding a segment or a sample.
 func (r Report) Measurement(asked spec.Request) plan.Measurement {
 	const partHeader = 750 // bytes of a segment's file that the joined file does not have
-	return plan.Measurement{CRF: asked.CRF(), SSIM: r.SSIM, Bytes: max(1, r.Bytes-partHeader), Frames: r.Frames, Seconds: r.Wall.Seconds()}
+	m := plan.Measurement{CRF: asked.CRF(), SSIM: r.SSIM, Score: r.Score, Bytes: max(1, r.Bytes-partHeader), Frames: r.Frames, Seconds: r.Wall.Seconds()}
+	if r.Scenes != nil {
+		var parts []plan.Measurement
+		for _, s := range r.Scenes {
+			parts = append(parts, plan.Measurement{CRF: s.CRF, Frames: s.Frames})
+		}
+		m.CRF = plan.Total(parts).CRF
+	}
+	return m
 }
 
 // Typical is like [Report.Measurement], for what the frames of a scored sample would take within the

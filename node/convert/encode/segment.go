@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
 	"malla/node/convert/check"
+	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -32,6 +34,34 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		return Report{}, err
 	}
 	defer os.Remove(a.extractFile())
+	notes, err := e.TrySettings(ctx, a.plan)
+	if err != nil {
+		return Report{}, err
+	}
+	encode := e.encodePart
+	if a.plan.Video.PerScene && !a.Trial && a.validate() == nil && plan.HasSegment(x, s) {
+		encode = e.encodeScenes
+	}
+	report, err := encode(ctx, a, x, s, progress)
+	if report.Notes = note.Add(report.Notes, notes...); err == nil && !a.Trial {
+		err = e.checkLook(ctx, a, x, s, &report)
+	}
+	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
+		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
+		if told.Crashed {
+			starved.Msg = told.Msg
+		}
+		err = starved
+	}
+	if err != nil {
+		e.runner.Discard(a.Output)
+	}
+	return report, err
+}
+
+// encodePart encodes a range of frames in one run, and checks their times.
+func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (_ Report, err error) {
+	defer os.Remove(a.extractFile())
 	defer os.Remove(a.leadInFile())
 	if a, err = a.withExtract(ctx, x, s); err != nil {
 		return Report{}, err
@@ -52,29 +82,35 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if a.Info.Container.IsMPEG() {
 		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
 	}
-	var made ffmpeg.StreamTiming
 	if err == nil {
 		report.Log = ffmpeg.VideoErrors(report.Log)
-		made, err = e.checkSegment(ctx, a, x, s, report)
-	}
-	if err == nil && !a.Trial {
-		err = e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, m.Dir, &report)
-	}
-	if err == nil && !a.Trial {
-		shown := media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}
-		err = e.checkFonts(ctx, a, m.Dir, shown, &report)
-	}
-	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
-		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
-		if told.Crashed {
-			starved.Msg = told.Msg
-		}
-		err = starved
-	}
-	if err != nil {
-		e.runner.Discard(a.Output)
+		report.made, err = e.checkSegment(ctx, a, x, s, report)
 	}
 	return report, err
+}
+
+// checkLook checks the pictures of an encoded segment, and the letters in them.
+func (e *Encoder) checkLook(ctx context.Context, a attempt, x media.Index, s media.Segment, report *Report) (err error) {
+	if report.Scenes != nil {
+		if report.made, err = e.checkTimes(ctx, a, x, s); err != nil {
+			return err
+		}
+	}
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return err
+	}
+	dir := ""
+	if a.plan.Video.ToneMaps() || a.BurnText != nil {
+		if dir, err = makeWorkDir(a); err != nil {
+			return err
+		}
+		defer os.RemoveAll(dir)
+	}
+	if err := e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: report.made}, dir, report); err != nil {
+		return err
+	}
+	shown := media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}
+	return e.checkFonts(ctx, a, dir, shown, report)
 }
 
 // causedByCutting lists the kinds of failure that cutting can cause, through holes in a segment's input or
@@ -157,13 +193,19 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args = append(args, a.GuardArgs()...)
 	args = append(args, "-i", a.Source())
 	a.part = plan.Part{Cut: cut.retime + cut.trim, Start: cut.zero - x.FileStart}
+	a.plan.Video.InSegments = true
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
 	args = append(args, a.cameraDataArgs()...)
 	if a.plan.Video.Codec.Name == spec.X264.Name {
-		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)) // same headers in all segments
+		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)+chosenParams(a.plan.Video)) // same headers in all segments
 	}
 	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")
-	args = append(append(args, cut.output...), "-fs", strconv.FormatInt(a.MaxBytes, 10))
+	return slices.Concat(args, cut.output, a.partOutputArgs(x)), nil
+}
+
+// partOutputArgs returns the last arguments of a run that writes a segment.
+func (a attempt) partOutputArgs(x media.Index) []string {
+	args := []string{"-fs", strconv.FormatInt(a.MaxBytes, 10)}
 	if part := partOf(a); part.container == media.MOV {
 		scale := strconv.FormatInt(a.plan.Video.TimeBase(x).Den, 10)
 		args = append(args, "-video_track_timescale", scale)
@@ -171,7 +213,7 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 			args = append(args, ffmpeg.MovieScaleFlag, scale)
 		}
 	}
-	return append(args, "-f", partOf(a).muxer, "file:"+a.Output), nil
+	return append(args, "-f", partOf(a).muxer, "file:"+a.Output)
 }
 
 // indexTicksFilter returns the filter that gives frames the time base of the index, if they may have another.

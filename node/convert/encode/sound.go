@@ -43,8 +43,8 @@ func (e *Encoder) Sound(ctx context.Context, t Task, piece plan.SoundPiece, prog
 	if err := a.CheckPaths(); err != nil {
 		return Report{}, err
 	}
-	if encoder := t.Request.Audio.Codec.Encoder; !e.runner.Has(encoder) {
-		return Report{}, &ffmpeg.Error{Kind: ffmpeg.NoEncoder, Msg: fmt.Sprintf("FFmpeg on this node has no encoder %s.", encoder)}
+	if err := e.checkAudioEncoders(a); err != nil {
+		return Report{}, err
 	}
 	rising := &risingProgress{to: progress}
 	var report Report
@@ -90,7 +90,7 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 		a.times = in.Times
 		a = a.planned()
 	}
-	sounds := a.tracks.EncodedSounds()
+	sounds := a.plan.PiecedSounds(a.tracks)
 	at := slices.IndexFunc(sounds, func(sound media.Stream) bool { return sound.Index == piece.Track })
 	if at < 0 {
 		return ffmpeg.Result{}, errNoPiece

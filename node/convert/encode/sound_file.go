@@ -112,14 +112,15 @@ func writeSoundFile(path, dir string, piece plan.SoundPiece, settings [sha256.Si
 
 // A joinedSound is a Matroska file with a whole encoded track.
 type joinedSound struct {
-	path string
-	rate int64 // samples per second
+	path    string
+	rate    int64 // samples per second
+	variant int   // of the track; see [media.Stream]
 }
 
 // joinSounds joins the pieces of each track that has all of them. The caller removes the files.
 func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound {
 	joined := map[int]joinedSound{}
-	for _, sound := range a.tracks.EncodedSounds() {
+	for _, sound := range a.plan.PiecedSounds(a.tracks) {
 		pieces := slices.DeleteFunc(slices.Clone(a.Sounds), func(s SoundFile) bool { return s.Track != sound.Index })
 		if len(pieces) == 0 || !a.skipVideo || !a.plan.AllowsSoundPieces() {
 			continue
@@ -131,7 +132,7 @@ func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound
 			e.runner.Discard(path)
 			continue
 		}
-		joined[sound.Index] = joinedSound{path, rate}
+		joined[sound.Index] = joinedSound{path, rate, sound.Variant}
 	}
 	return joined
 }
@@ -193,12 +194,21 @@ func joinedInputs(a attempt) (args []string) {
 	return args
 }
 
-// soundSpec returns the -map specifier of an audio track, in the input or among the [joinedInputs].
+// joinedFor returns the file that replaces the encoding of a track.
+func (a attempt) joinedFor(sound media.Stream) (joinedSound, bool) {
+	joined, ok := a.joined[sound.Index]
+	return joined, ok && joined.variant == sound.Variant
+}
+
+// soundSpec returns the -map specifier of an audio track, in the input, among the [joinedInputs], or for [readFeed].
 func (a attempt) soundSpec(sound media.Stream) string {
-	n := slices.Index(slices.Sorted(maps.Keys(a.joined)), sound.Index)
-	if n < 0 {
+	if n := slices.Index(a.tracks.EncodedSounds(), sound); a.fed && n >= 0 {
+		return fedTrack + strconv.Itoa(n)
+	}
+	if _, ok := a.joinedFor(sound); !ok {
 		return ffmpeg.StreamSpec(sound)
 	}
+	n := slices.Index(slices.Sorted(maps.Keys(a.joined)), sound.Index)
 	for _, arg := range slices.Concat(a.tagsInput(), coverInput(a), subtitleInputs(a)) {
 		if arg == "-i" {
 			n++

@@ -97,12 +97,12 @@ func TestSizeOfJoinedSegmentsIsLeftToTheBudget(t *testing.T) {
 
 func FuzzSSIMIsAFraction(f *testing.F) {
 	const line = "[Parsed_ssim_6 @ 0x55d0] [info] SSIM Y:0.97 (15.2) U:0.99 (20.0) V:0.99 (20.0) All:0.976543 (16.3)\n"
-	if got := parseSSIM(line); got != 0.976543 {
+	if got := ffmpeg.SSIM.Score(line); got != 0.976543 {
 		f.Errorf("got %v, want 0.976543", got)
 	}
 	f.Add(line)
 	f.Fuzz(func(t *testing.T, log string) {
-		if got := parseSSIM(log); !(got >= 0 && got <= 1) {
+		if got := ffmpeg.SSIM.Score(log); !(got >= 0 && got <= 1) {
 			t.Errorf("got %v", got)
 		}
 	})

@@ -50,13 +50,14 @@ func analysisArgs(a attempt) []string {
 // downmixing.
 func loudnessArgs(a attempt) []string {
 	var args []string
+	a.joined = nil
 	for i, sound := range a.tracks.EncodedSounds() {
 		filter := audioFilter(a, sound) + a.skipFilter()
 		meter := loudnessMeter(sound)
 		if a.plan.Audio.Loudness == 0 {
 			meter = "aformat=sample_fmts=flt," + peakMeter(sound)
 		}
-		args = append(args, "-map", ffmpeg.StreamSpec(sound), "-filter:a:"+strconv.Itoa(i), filter+meter)
+		args = append(args, "-map", a.soundSpec(sound), "-filter:a:"+strconv.Itoa(i), filter+meter)
 	}
 	return append(args, "-c:a", spec.PCM.Encoder)
 }

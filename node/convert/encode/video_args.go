@@ -50,14 +50,14 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 		args = append(args, rangeArgs...)
 	}
 	args = append(args, "-c:v:0", v.Codec.Name)
-	args = append(args, rateArgs(v, pass)...)
+	args = slices.Concat(args, rateArgs(v, pass), chosenArgs(v))
 	if v.KeepsFields() {
 		args = append(args, "-flags:v:0", "+ildct+ilme")
 	}
 	switch v.Codec.Name {
 	case spec.X264.Name:
 		args = append(args, "-preset", v.Preset)
-		if params := rateParams(v); params != "" {
+		if params := rateParams(v) + chosenParams(v); params != "" {
 			args = append(args, x264ParamsFlag, params[1:])
 		}
 		if v.KeepsTree {
@@ -72,7 +72,7 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 	case spec.X265.Name:
 		// Without pools x265 starts as many threads as the machine has cores.
 		args = append(args, "-preset", v.Preset,
-			"-x265-params", "log-level=error:pools="+strconv.Itoa(threads)+x265Pass(pass)+x265Light(v)+rateParams(v))
+			"-x265-params", "log-level=error:pools="+strconv.Itoa(threads)+x265Pass(pass)+x265Light(v)+rateParams(v)+chosenParams(v))
 		if v.Container == media.MOV {
 			args = append(args, "-tag:v:0", "hvc1") // without which Apple's players refuse it
 		}
@@ -154,12 +154,16 @@ func vpxSpeed(preset string) []string {
 
 // hardwareArgs returns the arguments that select the video stream and encode it in hardware.
 func hardwareArgs(a attempt) []string {
-	film, bitrate := a.plan.Video.Source, ""
-	if a.plan.Video.Bitrate > 0 {
-		bitrate = spec.Bitrate(a.plan.Video.Bitrate).String()
+	v := a.plan.Video
+	s := ffmpeg.HardwareSettings{CRF: int(v.CRF), Bitrate: v.Bitrate, Speed: v.Speed(), TenBit: v.TenBit()}
+	if c, limited := v.Ceiling(); limited {
+		s.MaxBitrate, s.Buffer = c.Rate, c.Buffer
 	}
-	args := append([]string{"-map", ffmpeg.StreamSpec(film)}, a.hwEncoder.Args(a.filterChain(), int(a.plan.Video.CRF), bitrate)...)
-	args = append(args, rangeArgs...)
+	s.Lookahead, _ = v.Param("rc-lookahead")
+	args := slices.Concat([]string{"-map", ffmpeg.StreamSpec(v.Source)}, a.hwEncoder.Args(a.filterChain(), s), rangeArgs, chosenArgs(v))
+	if n, chosen := v.Param("bframes"); chosen {
+		args = append(args, "-bf", strconv.Itoa(n))
+	}
 	if a.plan.Video.Profile != "" {
 		args = append(args, "-profile:v:0", a.hwEncoder.Profile(a.plan.Video.Profile))
 	}

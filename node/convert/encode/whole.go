@@ -28,7 +28,16 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if err := e.runner.CheckEncoders(a.plan.LeastNeeds()); err != nil {
 		return Report{}, err
 	}
-	return e.encode(ctx, e.withHardware(a), progress)
+	notes, err := e.TrySettings(ctx, a.plan)
+	if err != nil {
+		return Report{}, err
+	}
+	if a.plan.Video.PerScene {
+		notes = note.Add(slices.Clip(notes), note.OneCRF.With())
+	}
+	report, err := e.encode(ctx, e.withHardware(a), progress)
+	report.Notes = note.Add(report.Notes, notes...)
+	return report, err
 }
 
 // encode writes the output, with all streams or with everything but the video.
@@ -74,11 +83,11 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 	if err := e.checkCopiedTimes(ctx, a); err != nil {
 		return Report{}, err
 	}
-	if a.Scan.AACChanges && a.plan.MustCopyAudio() && a.plan.Format.Container != media.AAC {
+	if a.Scan.AACChanges && len(a.plan.ForcedCopies(a.plan.Tracks)) > 0 && a.plan.Format.Container != media.AAC {
 		return Report{}, &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The AAC audio changes its format midway, so it cannot be copied. Convert it without the audio_codec copy."}
 	}
-	if a.Scan.AACChanges && a.plan.MayMend() {
-		a.Findings.Mended = a.plan.Tracks.CopiedSounds()
+	if a.Scan.AACChanges {
+		a.Findings.Mended = a.plan.Mendable(a.plan.Tracks)
 	}
 	defer os.RemoveAll(a.subtitleDir())
 	var retreats []note.Note
@@ -104,7 +113,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 			}
 		}
 		report := work.report
-		report.Copied, report.copiedSounds = a.tracks.Copied(), a.tracks.CopiedSounds()
+		report.Copied, report.copiedSounds = a.tracks.Copied(), a.plan.OptionalCopies(a.tracks)
 		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
 		if err == nil {
 			err = e.fixFrameRate(a, report.Bytes, false)

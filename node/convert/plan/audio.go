@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,11 +18,30 @@ type Audio struct {
 
 	inVideo  bool // the output is a video
 	perTrack bool // Bitrate is for a whole track, instead of two channels
+
+	copies bool    // the track must be copied
+	names  bool    // the user has chosen the codec
+	alters bool    // the track has settings that need encoding, beside those of the request
+	listed []Audio // for each [media.Stream].Variant
+}
+
+// For returns the settings of one track. The other methods that take a track call it themselves.
+func (a Audio) For(sound media.Stream) Audio {
+	if sound.Variant == 0 || sound.Variant > len(a.listed) {
+		return a
+	}
+	return a.listed[sound.Variant-1]
 }
 
 func planAudio(p Plan) Audio {
 	a := Audio{AudioSettings: p.Request.Audio, inVideo: p.Format.Kind == media.Video}
 	a.perTrack = p.Options.Bitrate != 0 || p.Options.AudioBitrate != 0 || p.SizeMB != 0 && !a.inVideo
+	a.copies, a.names = p.MustCopyAudio(), p.NamesAudioCodec() && a.inVideo
+	for _, t := range p.AudioTracks {
+		if a.inVideo {
+			a.listed = append(a.listed, Audio{AudioSettings: t.Settings, inVideo: true, perTrack: t.OwnBitrate, copies: t.Copy, names: t.NamesCodec, alters: t.Changes})
+		}
+	}
 	sound, _ := p.MainAudio()
 	samples := sound.SampleFormat()
 	if a.BitDepth != 0 {
@@ -36,12 +56,13 @@ func planAudio(p Plan) Audio {
 // BitrateOf returns the bits per second with which a track is encoded, or 0 if the encoder chooses them by
 // the channels. A rate that the user chose is for the whole track. One that malla chose is for two channels.
 func (a Audio) BitrateOf(sound media.Stream) int {
+	a = a.For(sound)
 	return min(int(float64(a.Bitrate)*a.bitrateFactor(sound)), a.Codec.Ceiling(a.ChannelsOf(sound)))
 }
 
 // bitrateFactor returns how many times a track gets the conversion's audio bitrate.
 func (a Audio) bitrateFactor(sound media.Stream) float64 {
-	if a.perTrack {
+	if a.For(sound).perTrack {
 		return 1
 	}
 	return float64(max(2, a.ChannelsOf(sound))) / 2
@@ -53,14 +74,14 @@ const trebleRate = 48_000
 // cutsTreble reports whether a chosen rate or size leaves surround sound too few bits.
 func (a Audio) cutsTreble(sound media.Stream) bool {
 	rate, channels := a.BitrateOf(sound), a.ChannelsOf(sound)
-	return a.Codec.ID == spec.AAC.ID && channels > 2 && rate != 0 && rate < trebleRate*channels
+	return a.For(sound).Codec.ID == spec.AAC.ID && channels > 2 && rate != 0 && rate < trebleRate*channels
 }
 
 // Layouts returns the allowed channel layouts of the output, or "" for any. For surround sound, that
 // is the encoder's smallest layout that holds every channel, or else 5.1. FFmpeg would prefer one with
 // as many channels, and mix or drop those that do not fit.
 func (a Audio) Layouts(sound media.Stream) string {
-	switch {
+	switch a = a.For(sound); {
 	case a.Channels != 0:
 		return ffmpeg.LayoutOf[a.Channels]
 	case sound.Channels <= 2 && a.Loudness != 0: // FFmpeg 5 cannot choose across the filters for that
@@ -98,22 +119,44 @@ func holds(layout string, speakers []string) bool {
 
 // ChannelsOf returns the number of output channels.
 func (a Audio) ChannelsOf(sound media.Stream) int {
-	return cmp.Or(len(ffmpeg.SpeakersOf(a.Layouts(sound))), min(sound.Channels, a.Codec.MaxChannels))
+	return cmp.Or(len(ffmpeg.SpeakersOf(a.Layouts(sound))), min(sound.Channels, a.For(sound).Codec.MaxChannels))
 }
 
 // SampleRateOf returns the requested sample rate, or else the track's.
 func (a Audio) SampleRateOf(sound media.Stream) int {
-	return cmp.Or(a.SampleRate, sound.SampleRate)
+	return cmp.Or(a.For(sound).SampleRate, sound.SampleRate)
 }
 
 // MeasuresPeak reports whether a track may clip in the output, unless it is lowered.
 func (a Audio) MeasuresPeak(sound media.Stream) bool {
+	a = a.For(sound)
 	return a.Loudness == 0 && sound.SampleFormat() == media.SamplesFloat && a.Codec.Encoder != spec.PCMFor[media.SamplesFloat].Encoder
 }
 
 // MeasuresLoudness reports whether the loudness or the peak is measured before encoding.
 func (p Plan) MeasuresLoudness(c Tracks) bool {
-	return len(c.Sounds()) > 0 && p.Audio.Loudness != 0 || slices.ContainsFunc(c.EncodedSounds(), p.Audio.MeasuresPeak)
+	return len(c.EncodedSounds()) > 0 && p.Audio.Loudness != 0 || slices.ContainsFunc(c.EncodedSounds(), p.Audio.MeasuresPeak)
+}
+
+// checkAudioRates refuses a bitrate at which the encoder of AC-3 fails.
+func checkAudioRates(p Plan) error {
+	const perChannel = 16_000 // bits/s
+	for _, sound := range p.Tracks.EncodedSounds() {
+		a := p.Audio.For(sound)
+		if least := perChannel * a.ChannelsOf(sound); a.Codec.IsDolby() && a.BitrateOf(sound) < least {
+			return &spec.OptionError{Field: p.audioField(map[bool]string{true: "audio_bitrate", false: "bitrate"}[a.inVideo]),
+				Reason: fmt.Sprintf("%s needs a bit rate of %s or more for %d channels", a.Codec.ID, spec.Bitrate(least), a.ChannelsOf(sound))}
+		}
+	}
+	return nil
+}
+
+// audioField returns the field of an error about an option that a listed track has as its own setting.
+func (p Plan) audioField(option string) string {
+	if p.Audio.listed != nil {
+		return "options.audio"
+	}
+	return "options." + option
 }
 
 // CountAudioTracks counts the decodable audio tracks.
@@ -126,3 +169,6 @@ func CountAudioTracks(info media.Info) int {
 	}
 	return n
 }
+
+// IsChosenOpus reports whether the user has asked for Opus by its name.
+func (a Audio) IsChosenOpus() bool { return a.Codec.ID == spec.Opus.ID && (a.names || !a.inVideo) }

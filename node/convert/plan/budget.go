@@ -39,7 +39,7 @@ const (
 func (p Plan) FirstPass() spec.Request {
 	density := 8 * p.videoBytes(0) / (p.frames() * float64(max(1, p.Video.Pixels())))
 	r := p.AtCRF(p.Video.crfScale().guess(math.Log2(usualDensity / density)))
-	r.Video.KeepsTree = slices.Index(spec.Presets, r.Video.Preset) >= slices.Index(spec.Presets, "veryfast")
+	r.Video.KeepsTree = r.Video.Speed() >= slices.Index(spec.Presets, "veryfast")
 	r.Video.Preset, r.Video.LooksAhead = "ultrafast", false
 	return r
 }

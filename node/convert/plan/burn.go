@@ -1,9 +1,7 @@
 package plan
 
 import (
-	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"malla/node/convert/spec"
@@ -40,15 +38,11 @@ func checkBurn(p Plan) error {
 	if p.BurnSubtitles == spec.BurnFile {
 		return &spec.OptionError{Field: "options.burn_subtitles", Reason: "there is no subtitle file for this video; add one, or omit this option"}
 	}
-	var choices []string
-	for i, track := range subtitleTracks(p.Input) {
-		code, _ := spec.BaseLanguage(track.Language)
-		choices = append(choices, fmt.Sprintf("%d (%s)", i+1, code))
-	}
-	if choices == nil {
+	choices := trackChoices(subtitleTracks(p.Input))
+	if choices == "" {
 		return &spec.OptionError{Field: "options.burn_subtitles", Reason: "the file has no subtitle track; omit this option"}
 	}
-	return &spec.OptionError{Field: "options.burn_subtitles", Reason: "the file has no such subtitle track; choose one of " + strings.Join(choices, ", ")}
+	return &spec.OptionError{Field: "options.burn_subtitles", Reason: "the file has no such subtitle track; choose one of " + choices}
 }
 
 // burnLead returns how long before a segment a burned-in bitmap may have appeared.

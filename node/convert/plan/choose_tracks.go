@@ -42,6 +42,8 @@ func planTracks(p Plan) Tracks {
 			t = dataTrack(p, s)
 		case p.Format.Kind == media.Audio:
 			t = droppedTrack(becauseAudioOnly)
+		case s == p.Video.Source && p.MustCopyVideo():
+			t = copiedTrack(becauseAsked)
 		case s == p.Video.Source:
 			t = keptTrack(videoReason(p), p.Video.Codec.Name)
 		case s.Type == "video":
@@ -62,6 +64,7 @@ func planTracks(p Plan) Tracks {
 			kept[t.Kind()]++
 		}
 	}
+	all = withListedTracks(p, all)
 	return append(all, captionTracks(p, all)...)
 }
 
@@ -81,10 +84,10 @@ func keptSounds(p Plan) []media.Stream {
 
 func audioTrack(p Plan, sound media.Stream, kept []media.Stream) Track {
 	switch keeps := slices.Contains(kept, sound); {
-	case keeps && p.MustCopyAudio():
+	case keeps && p.MustCopy(sound):
 		return copiedTrack(becauseAsked)
 	case keeps:
-		return keptTrack(audioReason(p, sound), p.Audio.Codec.Encoder)
+		return keptTrack(audioReason(p, sound), p.Audio.For(sound).Codec.Encoder)
 	case !sound.IsAudio():
 		return droppedTrack(becauseUndecodable)
 	case p.Format.Caps.Sounds == 1:

@@ -22,6 +22,8 @@ var (
 func videoReason(p Plan) Reason {
 	film, from, to := p.Video.Source, p.Input.Container, p.Format.Container
 	switch {
+	case p.MustCopyVideo():
+		return becauseCompatible
 	case film.Codec != p.Video.Codec.ID:
 		return becauseOtherCodec
 	case !p.Untouched().Film:
@@ -43,10 +45,11 @@ func audioReason(p Plan, sound media.Stream) Reason {
 	from, to := p.Input.Container, p.Format.Container
 	// Whoever plays the input can play the same codec in the output. An archive in FFV1 always has FLAC.
 	anyCodec := from == media.Matroska && to == media.Matroska && !p.Video.Codec.Lossless && !p.Verbatim
-	switch fits := p.Audio.hasTargetCodec(sound) || anyCodec && p.Format.HoldsAudio(sound); {
-	case !fits && sound.Codec != p.Audio.Codec.ID:
+	a := p.Audio.For(sound)
+	switch fits := a.hasTargetCodec(sound) || anyCodec && !a.names && p.Format.HoldsAudio(sound); {
+	case !fits && sound.Codec != a.Codec.ID:
 		return becauseOtherCodec
-	case !p.Untouched().Sound:
+	case !p.Untouched().Sound || a.alters:
 		return becauseAsked
 	case !fits:
 		return becauseUnplayable
@@ -104,13 +107,58 @@ func (a Audio) hasTargetCodec(sound media.Stream) bool {
 	return sound.Codec == a.Codec.ID && sound.Channels <= a.Codec.MaxChannels && widelyPlayable(sound)
 }
 
-// checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
-func checkAudioCopy(p Plan) error {
-	if !p.MustCopyAudio() {
+// MustCopy reports whether the user has ruled out encoding an audio track.
+func (p Plan) MustCopy(sound media.Stream) bool { return p.Audio.For(sound).copies }
+
+// ForcedCopies returns those of the audio tracks that must be copied.
+func (p Plan) ForcedCopies(t Tracks) []media.Stream {
+	return slices.DeleteFunc(t.Sounds(), func(sound media.Stream) bool { return !p.MustCopy(sound) })
+}
+
+// OptionalCopies returns the stream indexes of the audio tracks that are copied, but may be encoded if that fails.
+func (p Plan) OptionalCopies(t Tracks) []int {
+	return t.Where(func(track Track) bool { return !p.MustCopy(track.Stream) }).CopiedSounds()
+}
+
+// Mendable is like [Plan.OptionalCopies] for the tracks that are encoded if they have gaps.
+func (p Plan) Mendable(t Tracks) []int {
+	if p.Verbatim {
 		return nil
 	}
-	for _, sound := range p.Tracks.Sounds() {
-		before := media.Info{Streams: p.Input.Streams[:max(0, slices.Index(p.Input.Streams, sound))]}
+	return p.OptionalCopies(t)
+}
+
+// checkVideoCopy returns an [*spec.OptionError] if the video must be copied but cannot.
+func checkVideoCopy(p Plan) error {
+	film, cure := p.Video.Source, "convert it without copying the video"
+	switch {
+	case !p.MustCopyVideo():
+		return nil
+	case p.Input.IsSpliced():
+		return &spec.OptionError{Field: "options.video_codec", Reason: "the video is stored in several parts, which must be encoded to join them; " + cure}
+	case p.Format.HoldsVideo(film, p.Input.Container):
+		return nil
+	}
+	var others []string
+	for _, f := range spec.Formats() {
+		if f.HoldsVideo(film, p.Input.Container) {
+			others = append(others, f.Name)
+		}
+	}
+	what := knownCodec(film.Codec)
+	if !film.Upright() {
+		what += ", rotated"
+	}
+	if others != nil {
+		cure = "choose " + strings.Join(others, ", ") + ", or " + cure
+	}
+	return &spec.OptionError{Field: "options.video_codec", Reason: fmt.Sprintf("%s cannot hold this video (%s); %s", strings.ToUpper(p.Format.Name), what, cure)}
+}
+
+// checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
+func checkAudioCopy(p Plan) error {
+	for _, sound := range p.ForcedCopies(p.Tracks) {
+		before := media.Info{Streams: p.Input.Streams[:max(0, slices.IndexFunc(p.Input.Streams, func(s media.Stream) bool { return s.Index == sound.Index }))]}
 		track := fmt.Sprintf("audio track %d (%s)", CountAudioTracks(before)+1, knownCodec(sound.Codec))
 		why, cure := "", "convert it without copying the audio"
 		switch {
@@ -127,7 +175,7 @@ func checkAudioCopy(p Plan) error {
 		default:
 			continue
 		}
-		return &spec.OptionError{Field: "options.audio_codec", Reason: why + "; " + cure}
+		return &spec.OptionError{Field: p.audioField("audio_codec"), Reason: why + "; " + cure}
 	}
 	return nil
 }

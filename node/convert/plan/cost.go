@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"cmp"
+
 	"malla/node/convert/spec"
 	"malla/node/media"
 )
@@ -17,6 +19,7 @@ const (
 	copyCost     = 2e-9  // CPU seconds to copy a byte
 	loudnessCost = 10e-6 // CPU seconds to measure the loudness of a millisecond of audio
 	firstPass    = 0.7   // extra cost of a first pass, as a share of the video's cost
+	sceneSearch  = 0.6   // likewise, of finding a CRF for each scene
 	packetsCost  = 25e-6 // CPU seconds to join a packet and inspect it twice
 )
 
@@ -61,7 +64,7 @@ func restCost(p Plan) float64 {
 // encodeCost returns the cost of encoding an audio track. [rates] are for two channels.
 func encodeCost(p Plan, sound media.Stream) float64 {
 	pairs := float64(max(2, p.Audio.ChannelsOf(sound))) / 2
-	return float64(millis(p, sound)) * pairs * rates[p.Request.Audio.Codec.Encoder] / 1e9
+	return float64(millis(p, sound)) * pairs * cmp.Or(rates[p.Audio.For(sound).Codec.Encoder], rates[spec.PCM.Encoder]) / 1e9
 }
 
 // rateOf returns the learned rate of the video encoder, or else the built-in one.
@@ -69,7 +72,10 @@ func rateOf(p Plan, learned float64) float64 {
 	if learned > 0 {
 		return learned
 	}
-	rate := rates[p.EncoderClass()]
+	rate := cmp.Or(rates[p.EncoderClass()], rates[p.Video.Codec.Name+" "+spec.Presets[p.Video.Speed()]])
+	if p.Video.PerScene {
+		rate *= 1 + sceneSearch
+	}
 	if p.HasTargetRate() && p.Video.Encoder != spec.Hardware {
 		rate *= 1 + firstPass
 	}
@@ -139,6 +145,6 @@ var rates = map[string]float64{
 	"libaom-av1 ultrafast": 450, "libaom-av1 superfast": 450, "libaom-av1 veryfast": 450, "libaom-av1 faster": 450, "libaom-av1 fast": 450,
 	"libaom-av1 medium": 700, "libaom-av1 slow": 1200, "libaom-av1 slower": 2000, "libaom-av1 veryslow": 4500,
 	"mpeg4": 30,
-	"ffv1":  40, "h264_hardware": 8, "hevc_hardware": 8, "vp9_hardware": 8, // decoding, mostly
-	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "alac": 4e3, "pcm_s16le": 1e3,
+	"ffv1":  40, "h264_hardware": 8, "hevc_hardware": 8, "vp9_hardware": 8, "av1_hardware": 8, // decoding, mostly
+	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "alac": 4e3, "ac3": 5e3, "eac3": 5e3, "pcm_s16le": 1e3,
 }

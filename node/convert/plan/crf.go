@@ -17,20 +17,43 @@ type Measurement struct {
 	Bytes   int64
 	Frames  int64
 	Seconds float64 // how long it took
+	Score   float64 // in the target's metric, unless that is SSIM; 0: not measured
 }
 
-// Total adds up measurements. CRF and SSIM are means over the frames. The SSIM is 0 if a part has none.
+// ScoreIn returns the score in the metric of the target, or 0.
+func (m Measurement) ScoreIn(metric ffmpeg.Metric) float64 {
+	if metric == ffmpeg.SSIM {
+		return m.SSIM
+	}
+	return m.Score
+}
+
+// WithScore is the inverse of [Measurement.ScoreIn].
+func (m Measurement) WithScore(metric ffmpeg.Metric, score float64) Measurement {
+	if metric == ffmpeg.SSIM {
+		m.SSIM = score
+	} else {
+		m.Score = score
+	}
+	return m
+}
+
+// Total adds up measurements. CRF and scores are means over the frames. A score is 0 if a part has none.
 func Total(parts []Measurement) (sum Measurement) {
-	scored := true
+	hasSSIM, hasScore := true, true
 	for _, m := range parts {
 		sum.Bytes, sum.Frames, sum.Seconds = sum.Bytes+m.Bytes, sum.Frames+m.Frames, sum.Seconds+m.Seconds
 		sum.CRF, sum.SSIM = sum.CRF+m.CRF*float64(m.Frames), sum.SSIM+m.SSIM*float64(m.Frames)
-		scored = scored && (m.SSIM != 0 || m.Frames == 0)
+		sum.Score += m.Score * float64(m.Frames)
+		hasSSIM, hasScore = hasSSIM && (m.SSIM != 0 || m.Frames == 0), hasScore && (m.Score != 0 || m.Frames == 0)
 	}
 	frames := float64(max(1, sum.Frames))
-	sum.CRF, sum.SSIM = ffmpeg.Micro(sum.CRF/frames), ffmpeg.Micro(sum.SSIM/frames)
-	if !scored {
+	sum.CRF, sum.SSIM, sum.Score = ffmpeg.Micro(sum.CRF/frames), ffmpeg.Micro(sum.SSIM/frames), ffmpeg.Micro(sum.Score/frames)
+	if !hasSSIM {
 		sum.SSIM = 0
+	}
+	if !hasScore {
+		sum.Score = 0
 	}
 	return sum
 }
@@ -38,14 +61,24 @@ func Total(parts []Measurement) (sum Measurement) {
 // A crfScale describes the CRF values of an encoder.
 type crfScale struct {
 	least, most, step float64
-	usual             float64 // gives a typical film usualDensity and usualSSIM
+	usual             float64 // gives a typical film usualDensity and usualScores
 	halving           float64 // how much higher a CRF typically halves the size
 }
 
-const (
-	usualDensity = 0.06 // bits per pixel
-	usualSSIM    = 0.98
-)
+const usualDensity = 0.06 // bits per pixel
+
+var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91}
+
+// fidelity converts a score to a scale on which one more means half the distortion.
+func (v Video) fidelity(score float64) float64 {
+	switch v.Metric {
+	case ffmpeg.XPSNR:
+		return score / 3
+	case ffmpeg.VMAF:
+		return -math.Log2(max(ffmpeg.MaxScore+1-score, 1))
+	}
+	return -math.Log2(max(1-score, 1e-6))
+}
 
 // crfScale returns the scale of the encoder. It leaves out 0, which is lossless and has other headers.
 func (v Video) crfScale() crfScale {
@@ -79,24 +112,24 @@ func (c curve) solve(log, usual float64) (crf, halving float64) {
 	return near.crf + (near.log-log)*halving, halving
 }
 
-// NextCRF returns the CRF at which the video should reach its SSIM, size or bitrate, given the totals of
+// NextCRF returns the CRF at which the video should reach its score, size or bitrate, given the totals of
 // the rounds of samples so far. settled means that another round would add little.
 func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
 	scale := p.Video.crfScale()
-	fidelity := func(ssim float64) float64 { return -math.Log2(max(1-ssim, 1e-6)) }
+	fidelity := p.Video.fidelity
 	var c curve
 	for _, m := range rounds {
 		if p.SearchesCRF() {
-			c = append(c, point{m.CRF, fidelity(m.SSIM)})
+			c = append(c, point{m.CRF, fidelity(m.ScoreIn(p.Video.Metric))})
 		} else {
 			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*timesRound(p, m)))})
 		}
 	}
 	switch {
 	case p.SearchesCRF() && c == nil:
-		crf = scale.guess(fidelity(usualSSIM) - fidelity(p.Video.TargetSSIM))
+		crf = scale.guess(fidelity(usualScores[p.Video.Metric]) - fidelity(p.Video.Target))
 	case p.SearchesCRF():
-		crf, _ = c.solve(fidelity(p.Video.TargetSSIM), 1.4*scale.halving)
+		crf, _ = c.solve(fidelity(p.Video.Target), 1.4*scale.halving)
 		crf -= 0.4 * scale.step // rather too good
 	case c == nil:
 		crf = p.FirstPass().CRF()
@@ -112,11 +145,16 @@ func (c crfScale) guess(halvings float64) float64 {
 	return c.nearest(c.usual + c.halving*min(max(halvings, -1.5), 1.5))
 }
 
-// TargetNotes returns a note if the SSIM of the whole result is clearly below the target.
+// TargetNotes returns a note if the score of the whole result is clearly below the target.
 func (p Plan) TargetNotes(result Measurement) []note.Note {
 	const tolerated = 1.15 // times the distortion that was asked for
-	if !p.SearchesCRF() || result.SSIM == 0 || 1-result.SSIM <= tolerated*(1-p.Video.TargetSSIM) {
+	v := p.Video
+	score := result.ScoreIn(v.Metric)
+	switch {
+	case !p.SearchesCRF() || score == 0 || v.fidelity(v.Target)-v.fidelity(score) <= math.Log2(tolerated):
 		return nil
+	case v.Metric == ffmpeg.SSIM:
+		return []note.Note{note.SSIMBelowTarget.With(note.Decimal(score, 4), ffmpeg.Number(v.Target), ffmpeg.Number(result.CRF))}
 	}
-	return []note.Note{note.SSIMBelowTarget.With(note.Decimal(result.SSIM, 4), ffmpeg.Number(p.Video.TargetSSIM), ffmpeg.Number(result.CRF))}
+	return []note.Note{note.ScoreBelowTarget.With(v.Metric.Label(), note.Decimal(score, 2), ffmpeg.Number(v.Target), ffmpeg.Number(result.CRF))}
 }

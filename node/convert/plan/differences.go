@@ -166,7 +166,7 @@ func shownAspect(v media.Stream) float64 {
 func channelsNote(p Plan, pair StreamPair) note.Note {
 	in, out := ffmpeg.SpeakersOf(pair.In.Layout), ffmpeg.SpeakersOf(pair.Out.Layout)
 	switch {
-	case p.Options.Channels != 0:
+	case p.Audio.For(pair.In).Channels != 0:
 	case pair.Out.Channels < pair.In.Channels:
 		return note.MixedDown.With(pair.Name, strconv.Itoa(pair.In.Channels), strconv.Itoa(pair.Out.Channels))
 	case pair.Out.Channels > pair.In.Channels:
@@ -182,7 +182,8 @@ func channelsNote(p Plan, pair StreamPair) note.Note {
 var layoutName = regexp.MustCompile(`^(\d+\.\d|quad|hexa|octa|cube|\d+ channels \()[\w.()+-]*$`)
 
 func rateNote(p Plan, pair StreamPair) note.Note {
-	if pair.In.SampleRate == pair.Out.SampleRate || p.Audio.SampleRate != 0 || p.Format.Name == spec.Opus.ID { // Opus has only one rate
+	a := p.Audio.For(pair.In)
+	if pair.In.SampleRate == pair.Out.SampleRate || a.SampleRate != 0 || a.IsChosenOpus() { // Opus has only one rate
 		return note.Note{}
 	}
 	return note.Resampled.With(pair.Name, strconv.Itoa(pair.In.SampleRate), strconv.Itoa(pair.Out.SampleRate))
@@ -200,7 +201,7 @@ func objectsNote(_ Plan, pair StreamPair) note.Note {
 // samplesNote reports a lossless output that is less exact than its input.
 func samplesNote(p Plan, pair StreamPair) note.Note {
 	order := []string{media.Samples16, media.Samples24, media.Samples32, media.SamplesFloat}
-	if p.Audio.BitDepth != 0 || pair.Out.Samples == "" || slices.Index(order, pair.Out.Samples) >= slices.Index(order, pair.In.Samples) {
+	if p.Audio.For(pair.In).BitDepth != 0 || pair.Out.Samples == "" || slices.Index(order, pair.Out.Samples) >= slices.Index(order, pair.In.Samples) {
 		return note.Note{}
 	}
 	if pair.In.Samples == media.SamplesFloat {

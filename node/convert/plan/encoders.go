@@ -40,16 +40,23 @@ func (p Plan) LeastNeeds() []string {
 	var names []string
 	copied := p.Tracks.Copied()
 	if p.Format.Kind == media.Video && !copied.Film {
-		names = p.Encoders()[:1]
-		if names[0] == spec.X264.Name && p.Video.CRF != 0 {
+		names = []string{p.VideoEncoder()}
+		if names[0] == spec.X264.Name && p.Video.CRF != 0 && !p.Video.isTuned() {
 			names[0] = ffmpeg.SoftwareH264
 		}
+		names = append(names, p.Video.Metric.Needs()...)
 	}
 	if p.Video.BurnsText() {
 		names = append(names, ffmpeg.Libass)
 	}
-	if _, ok := p.MainAudio(); ok && !copied.Sound {
-		names = append(names, p.Request.Audio.Codec.Encoder)
+	for _, sound := range p.Tracks.EncodedSounds() {
+		encoder := p.Request.Audio.Codec.Encoder
+		if p.Audio.listed != nil {
+			encoder = p.Audio.For(sound).Codec.Encoder
+		}
+		if !slices.Contains(names, encoder) {
+			names = append(names, encoder)
+		}
 	}
 	return append(names, releaseNeeds(p)...)
 }
@@ -84,7 +91,10 @@ func (p Plan) ForEncoders(nodes []uint64) spec.Request {
 	has := func(c spec.VideoCodec) bool {
 		return ffmpeg.MissingEncoders(ffmpeg.EncoderBits([]string{c.Name}), nodes) == ""
 	}
-	if !p.Video.suitsSVT() || !has(spec.SVTAV1) && has(spec.AOMAV1) {
+	other := p.Options
+	other.VideoCodec = spec.AOMAV1.Name
+	_, needsSVT := spec.Resolve(p.Format.Name, other)
+	if needsSVT == nil && (!p.Video.suitsSVT() || !has(spec.SVTAV1) && has(spec.AOMAV1)) {
 		p.Request.Video.Codec = spec.AOMAV1
 	}
 	p.Options.VideoCodec = p.Request.Video.Codec.Name
@@ -99,9 +109,10 @@ func (v Video) suitsSVT() bool {
 
 // checkSVT rejects a video that SVT-AV1 cannot encode, if the user insists on that encoder.
 func checkSVT(p Plan) error {
-	if p.Options.VideoCodec != spec.SVTAV1.Name || p.Video.suitsSVT() || p.Tracks.Copied().Film {
+	if p.Options.VideoCodec != spec.SVTAV1.Name || p.Video.suitsSVT() || p.Tracks.Copied().Film || p.UsesHardware() {
 		return nil
 	}
 	return &spec.OptionError{Field: "options.video_codec",
-		Reason: fmt.Sprintf("%s needs %d pixels per side and 1 to %d frames per second; choose %s", spec.SVTAV1.Name, svtMinSide, svtMaxFPS, spec.AnyAV1)}
+		Reason: fmt.Sprintf("%s needs %d pixels per side and 1 to %d frames per second; choose %s, without options that only it has",
+			spec.SVTAV1.Name, svtMinSide, svtMaxFPS, spec.AnyAV1)}
 }

@@ -58,12 +58,12 @@ func estimateVideo(p Plan, rounds []Measurement) Measurement {
 	}
 	m := slices.MinFunc(rounds, func(a, b Measurement) int { return cmp.Compare(math.Abs(a.CRF-crf), math.Abs(b.CRF-crf)) })
 	times, larger := timesRound(p, m), math.Exp2((m.CRF-crf)/p.Video.crfScale().halving)
-	all := Measurement{CRF: crf, SSIM: m.SSIM, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
+	all := Measurement{CRF: crf, SSIM: m.SSIM, Score: m.Score, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
 	switch {
 	case p.SearchesCRF():
 		all.Seconds += Total(rounds).Seconds
 		if scale := p.Video.crfScale(); crf != m.CRF && crf > scale.least && crf < scale.most {
-			all.SSIM = p.Video.TargetSSIM
+			all = all.WithScore(p.Video.Metric, p.Video.Target)
 		}
 	case p.SharesBits():
 		all.Seconds *= 1 + firstPass

@@ -43,7 +43,7 @@ func (p Plan) GuessBytes() int64 {
 func (p Plan) GuessAudioBytes() int64 {
 	rate := 0.0
 	for _, sound := range p.Tracks.Sounds() {
-		rate += p.Audio.guessRate(sound, p.Tracks.Copies(sound))
+		rate += p.Audio.For(sound).guessRate(sound, p.Tracks.Copies(sound))
 	}
 	return int64(rate * p.Duration() / 8)
 }

@@ -37,6 +37,9 @@ func withChosenAudio(p Plan) media.Info {
 
 // MainAudio returns the track that becomes the output's default or only one.
 func (p Plan) MainAudio() (media.Stream, bool) {
+	if sounds := listedSounds(p); sounds != nil {
+		return sounds[max(0, slices.IndexFunc(sounds, func(s media.Stream) bool { return s.Default }))], true
+	}
 	if sound, ok := preferredAudio(p); ok || p.AudioLanguages == spec.NoTracks {
 		return sound, ok
 	}

@@ -44,7 +44,11 @@ func (p Plan) Memory(threads int) int64 {
 	if p.Video.Codec.Name == spec.SVTAV1.Name && threads >= svtLargestFrom { // newer versions take the number for a level
 		encoding = use.threads
 	}
-	each := use.atPreset(p.Video.Preset) + use.thread*float64(encoding-1)
+	each := use.atSpeed(p.Video.Speed()) + use.thread*float64(encoding-1)
+	if frames, ok := p.Video.Param("rc-lookahead"); ok && !p.UsesHardware() {
+		const usual, perFrame = 40, 4 // frames, and bytes for each pixel
+		each += perFrame * float64(max(0, frames-usual))
+	}
 	if p.Video.TenBit() {
 		each *= tenBits
 	}
@@ -57,8 +61,8 @@ func (p Plan) TaskMemory() int64 {
 	return max(p.Memory(1)*5/4, p.Memory(2))
 }
 
-func (u memoryUse) atPreset(preset string) float64 {
-	at, medium := float64(max(0, slices.Index(spec.Presets, preset))), float64(slices.Index(spec.Presets, "medium"))
+func (u memoryUse) atSpeed(speed int) float64 {
+	at, medium := float64(speed), float64(slices.Index(spec.Presets, "medium"))
 	if at <= medium {
 		return u.fastest + (u.medium-u.fastest)*at/medium
 	}

@@ -23,7 +23,7 @@ func (p Plan) MinBytes() int64 {
 	}
 	c, rate := p.Tracks, 0.0
 	for _, sound := range c.Sounds() {
-		rate += p.Audio.minRate(sound, c.Copies(sound))
+		rate += p.Audio.For(sound).minRate(sound, c.Copies(sound))
 	}
 	if c.Film() != nil {
 		rate += p.Video.minRate(c.Copied().Film)
@@ -77,6 +77,9 @@ func (v Video) minRate(copied bool) float64 {
 		return minRateShare * float64(v.Bitrate)
 	case v.Codec.Lossless:
 		return minLosslessPixelBits * v.pixelRate()
+	}
+	if c, ok := v.Ceiling(); ok {
+		return min(v.Codec.Density*v.pixelRate(), minRateShare*float64(c.Rate))
 	}
 	return v.Codec.Density * v.pixelRate()
 }

@@ -107,9 +107,9 @@ func encodedAudioNotes(p Plan) (out []note.Note) {
 		if p.Tracks.Copies(sound) {
 			continue
 		}
-		name := note.Track("audio", i, len(p.Tracks.Sounds()))
-		if p.Format.Kind == media.Video && isLossless(sound) && !p.Findings.Joined && p.Audio.Codec.MaxBitrate != 0 {
-			out = append(out, note.NowLossy.With(name, knownCodec(sound.Codec), p.Audio.Codec.ID))
+		name, codec := note.Track("audio", i, len(p.Tracks.Sounds())), p.Audio.For(sound).Codec
+		if p.Format.Kind == media.Video && isLossless(sound) && !p.Findings.Joined && codec.MaxBitrate != 0 {
+			out = append(out, note.NowLossy.With(name, knownCodec(sound.Codec), codec.ID))
 		}
 		if p.Audio.cutsTreble(sound) {
 			out = append(out, note.TrebleCut.With(name))

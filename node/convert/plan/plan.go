@@ -6,6 +6,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 
 	"malla/node/convert/spec"
 	"malla/node/media"
@@ -62,13 +63,14 @@ func (p Plan) Check() error {
 	if err := p.Format.Fits(p.Input); err != nil {
 		return err
 	}
-	return cmp.Or(p.Video.checkCrop(), p.Video.checkTelecine(), checkBurn(p), checkSVT(p), checkOutputSize(p), p.Feasible())
+	return cmp.Or(p.Video.checkCrop(), p.Video.checkTelecine(), checkBurn(p), checkListedTracks(p), checkAudioRates(p), checkSVT(p),
+		p.Video.checkLevel(), checkOutputSize(p), p.Feasible())
 }
 
 // Feasible is the part of [Plan.Check] without which FFmpeg cannot run. Attempts check only this, because an
 // earlier release may have accepted their job.
 func (p Plan) Feasible() error {
-	return cmp.Or(p.Format.Fits(p.Input), checkTrim(p), checkAudioCopy(p), p.sizeErr)
+	return cmp.Or(p.Format.Fits(p.Input), checkTrim(p), checkAudioCopy(p), checkVideoCopy(p), p.sizeErr)
 }
 
 // KeepsChapters reports whether the output has chapters.
@@ -85,8 +87,14 @@ func (p Plan) Recipe() string {
 	if copied.Sound {
 		recipe += " sound=copied"
 	}
+	if p.AudioTracks != nil { // the listed tracks inherit these, even if they have their defaults
+		recipe += fmt.Sprintf(" inherited=%s,%s", p.Options.AudioCodec, p.Options.AudioBitrate)
+	}
 	if p.MustCopyAudio() { // otherwise a track with gaps is encoded
 		recipe += " audio_codec=" + spec.CopyCodec
+	}
+	if p.Audio.names && len(p.Tracks.EncodedSounds()) > 0 && len(p.Tracks.CopiedSounds()) > 0 { // without it, more tracks may be copied
+		recipe += " audio_codec=" + p.Options.AudioCodec
 	}
 	for _, name := range releaseNeeds(p) {
 		recipe += " " + name

@@ -26,7 +26,7 @@ func fitSize(p Plan) (video, audio int, err error) {
 		return p.Video.Bitrate, p.Audio.Bitrate, checkMinRate(p, rate, float64(low), seconds)
 	}
 	least := max(spec.LeastVideoRate, p.Video.Codec.Density*p.Video.pixelRate())
-	if tracks := p.Tracks.Sounds(); len(tracks) > 0 && p.Audio.Bitrate == 0 {
+	if tracks := p.Tracks.Sounds(); len(tracks) > 0 && p.Audio.Bitrate == 0 && p.Audio.listed == nil {
 		factors := 0.0
 		for _, track := range tracks {
 			factors += p.Audio.bitrateFactor(track)

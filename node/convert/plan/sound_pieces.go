@@ -79,7 +79,7 @@ const (
 // all of it, because that is not what the mesh waits for. rate and slots are as for [Plan.Split], and following is the result of
 // [Plan.SoundFollowsUpload]. It is pure.
 func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiece {
-	sounds := p.Tracks.EncodedSounds()
+	sounds := p.PiecedSounds(p.Tracks)
 	if !p.AllowsSoundPieces() || len(sounds) == 0 || len(sounds) > maxTracksInPiece {
 		return nil
 	}
@@ -125,15 +125,32 @@ func (p Plan) SoundFollowsUpload(receiver int, slots []int) bool {
 
 // AllowsSoundPieces reports whether the encoded audio tracks can be joined from pieces.
 func (p Plan) AllowsSoundPieces() bool {
-	return p.ReadsExtract() && p.Audio.Codec.Encoder == spec.AAC.Encoder && (p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
+	return p.ReadsExtract() && len(p.PiecedSounds(p.Tracks)) > 0 &&
+		(p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
 		p.SizeMB == 0 && !p.MeasuresLoudness(p.Tracks) && p.RecordingEnd() == 0 && len(p.Findings.Mended) == 0 &&
 		!slices.ContainsFunc(p.Tracks.Sounds(), func(sound media.Stream) bool { return sound.Merged > 0 })
+}
+
+// PiecedSounds returns the audio tracks that may be encoded in pieces: those in AAC, and one for each source.
+func (p Plan) PiecedSounds(t Tracks) (sounds []media.Stream) {
+	for _, sound := range t.EncodedSounds() {
+		if p.Audio.For(sound).Codec.Encoder == spec.AAC.Encoder && !slices.ContainsFunc(sounds, func(s media.Stream) bool { return s.Index == sound.Index }) {
+			sounds = append(sounds, sound)
+		}
+	}
+	return sounds
 }
 
 // RestCostWithPieces returns the expected CPU seconds of [encode.Encoder.Audio] if it joins pieces.
 func (p Plan) RestCostWithPieces() float64 {
 	const perTrack = 0.001 // CPU seconds to copy and check a second of audio
-	return StartCost + perTrack*p.Input.Duration*float64(len(p.Tracks.Sounds()))
+	cost := StartCost + perTrack*p.Input.Duration*float64(len(p.Tracks.Sounds()))
+	for _, sound := range p.Tracks.EncodedSounds() {
+		if !slices.Contains(p.PiecedSounds(p.Tracks), sound) {
+			cost += encodeCost(p, sound)
+		}
+	}
+	return cost
 }
 
 // A soundWork is what a whole audio track takes.

@@ -79,9 +79,12 @@ func (s splitter) split(rate float64) (Cuts, error) {
 	cuts.RestCost = s.cost.rest
 	cuts.JoinCost = StartCost + packetsCost*s.packets()
 	cuts.Segments = s.segments()
-	if slices.ContainsFunc(cuts.Segments, func(part media.Segment) bool { return part.Cost > maxSegmentShare*s.cost.film }) {
+	if !p.Video.PerScene && slices.ContainsFunc(cuts.Segments, func(part media.Segment) bool { return part.Cost > maxSegmentShare*s.cost.film }) {
 		cuts = Cuts{Cost: cuts.Cost}
 		cuts.Whole = fmt.Sprintf("The video has no keyframe to split at for %.0f s.", longestGap(s.index))
+		if _, ok := p.Video.Ceiling(); ok && p.videoSeconds() < 3*refillSeconds {
+			cuts.Whole = "The video is too short to split it below a highest bit rate."
+		}
 	}
 	return cuts, nil
 }
@@ -104,6 +107,9 @@ func (s splitter) longEnough(from, to int) bool {
 	if to-from < MinSegmentFrames || s.index.Loose && to-from < media.LooseMargin {
 		return false
 	}
+	if _, ok := s.plan.Video.Ceiling(); ok && SecondsOf(s.index, media.Segment{From: from, To: to}) < refillSeconds {
+		return false
+	}
 	return s.plan.Video.FPS == 0 || SecondsOf(s.index, media.Segment{From: from, To: to})*s.plan.Video.FPS >= MinSegmentFrames
 }
 
@@ -117,6 +123,9 @@ func (s splitter) segments() []media.Segment {
 	var out []media.Segment
 	for from := first; from < all; {
 		wish := s.targetCost(each*float64(all-from)) / each
+		if v := s.plan.Video; v.PerScene {
+			wish = max(wish, sceneSegmentSeconds*v.rate()/v.framesPerInput())
+		}
 		end, free := s.endAfter(from, wish, each, natural)
 		if thrifty := s.thriftyLength(all-from, all-first, natural.interval); !free && thrifty > wish {
 			end, _ = s.endAfter(from, thrifty, each, natural)
@@ -182,6 +191,9 @@ func (s splitter) cut(from int, wish, lead float64) int {
 	keys := s.index.Keys
 	_, all := s.frames()
 	end := from + max(MinSegmentFrames, s.fewestFrames, int(wish))
+	for _, limited := s.plan.Video.Ceiling(); limited && end < all && !s.longEnough(from, end); {
+		end++
+	}
 	free := func(at int) bool { return s.mayEnd(from, at, all) }
 	next := sort.Search(len(keys), func(i int) bool { return keys[i].Picture >= end })
 	best := 0

@@ -32,6 +32,9 @@ func (s splitter) thriftyLength(left, all, interval int) float64 {
 
 // KeyInterval returns the most frames that the encoder writes from one keyframe to the next.
 func (v Video) KeyInterval() int {
+	if n := v.ChosenKeyInterval(); n != 0 {
+		return n
+	}
 	switch v.Codec.Name {
 	case spec.SVTAV1.Name, spec.AOMAV1.Name:
 		const seconds = 10 // by default, libaom writes too few keyframes for seeking
@@ -54,7 +57,7 @@ type naturalCuts struct {
 func (s splitter) naturalCuts() naturalCuts {
 	keys := s.index.Keys
 	n := naturalCuts{interval: max(1, int(float64(s.plan.Video.KeyInterval())/s.plan.Video.framesPerInput()))}
-	if s.index.Loose || s.plan.Video.Codec.Name != spec.X264.Name && s.plan.Video.Codec.Name != spec.X265.Name { // the others mostly ignore scenes
+	if v := s.plan.Video; s.index.Loose || !v.PerScene && v.Codec.Name != spec.X264.Name && v.Codec.Name != spec.X265.Name { // the others mostly ignore scenes
 		return n
 	}
 	count, usual := map[int]int{}, 0

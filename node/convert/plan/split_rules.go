@@ -100,6 +100,9 @@ var earlyRules = []func(splitter) string{
 		return ""
 	},
 	func(s splitter) string {
+		if s.plan.Video.PerScene { // only segments are encoded scene by scene
+			return ""
+		}
 		if s.cost.film < minSplitCost {
 			return fmt.Sprintf("The video is quick to convert (about %.0f s of processor time).", s.cost.film)
 		}
@@ -112,7 +115,7 @@ var earlyRules = []func(splitter) string{
 		// These encoders share their work among two threads without a loss; each
 		// segment costs a start.
 		threaded := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.VP9.Name, spec.SVTAV1.Name}, s.plan.Video.Codec.Name)
-		if threaded && s.alone() && s.cost.film < minSplitCostAlone {
+		if threaded && !s.plan.Video.PerScene && s.alone() && s.cost.film < minSplitCostAlone {
 			return "The video is quick to convert on the only available node."
 		}
 		return ""

@@ -27,7 +27,8 @@ type Track struct {
 	Encoder      string // FFmpeg's name, or copy; empty if the output has no such track
 }
 
-// Tracks lists every stream of an input, in order. Closed captions that become subtitles come last.
+// Tracks lists every stream of an input, in order. Tracks that the user has listed are in that order instead, and closed
+// captions that become subtitles come last.
 type Tracks []Track
 
 // Kind returns the type of the stream, or "cover".
@@ -112,7 +113,9 @@ func (t Tracks) CopiedSounds() (indexes []int) {
 
 // Copies reports whether an audio track goes into the output without encoding.
 func (t Tracks) Copies(sound media.Stream) bool {
-	return slices.Contains(t.CopiedSounds(), sound.Index)
+	return slices.ContainsFunc(t, func(track Track) bool {
+		return track.Type == "audio" && track.Action == Copy && track.Index == sound.Index && track.Variant == sound.Variant
+	})
 }
 
 // EncodedSounds returns the sources of the audio tracks that are encoded.

@@ -17,6 +17,7 @@ type Video struct {
 
 	MatrixMayChange bool // the colour matrix of the source may change midway, as in broadcasts
 	StretchesText   bool // see [Video.IsStoredShape]
+	InSegments      bool // it is encoded in parts that are joined
 	dropsCaptions   bool
 	copied          bool
 	firstFrame      float64 // seconds at which the video's first frame would enter the filters
@@ -27,8 +28,14 @@ func planVideo(p Plan) Video {
 	v.MatrixMayChange, v.dropsCaptions = p.Input.Container.IsMPEG(), p.SubtitleLanguages == spec.NoTracks
 	v.Source, _ = p.Input.Video()
 	v.Burned, _ = burnedTrack(p)
+	if p.MustCopyVideo() {
+		v.Codec.ID = v.Source.Codec
+	}
 	p.Video = v
 	v.copied = videoReason(p) == becauseCompatible
+	if v.MaxFPS != 0 {
+		v.FPS = v.limitedRate()
+	}
 	if v.undoesTelecine() {
 		v.FPS, v.firstFrame = cmp.Or(v.FPS, filmRate), v.Source.Start-p.Input.StartTime()
 		if !p.Input.Container.IsMPEG() {
@@ -79,7 +86,7 @@ func (v Video) TenBit() bool {
 	case v.Codec.ID == spec.AnyAV1:
 		return v.Source.Depth() != "8"
 	}
-	return v.HDR == spec.HDRKeep && v.Source.Color.HDR() && !v.Source.Color.Dolby() && v.Source.Depth() != "8" && v.Encoder != spec.Hardware &&
+	return v.HDR == spec.HDRKeep && v.Source.Color.HDR() && !v.Source.Color.Dolby() && v.Source.Depth() != "8" &&
 		(v.Codec.Name == spec.X265.Name || v.Codec.Name == spec.VP9.Name)
 }
 

@@ -30,12 +30,26 @@ type AudioCodec struct {
 	MinBitrate  int    // bits/s; 0: it is lossless
 	MaxBitrate  int    // bits/s; 0: it is lossless
 	MaxChannels int    // channels
+	minRate     int    // lowest sample rate that users can choose, in Hz; 0: any
 	maxRate     int    // highest sample rate that users can choose, in Hz; 0: it has only one
 }
 
 // qualityOptions returns the options of a video encoder that accepts a quality or a bitrate.
-func qualityOptions(crf Option, own ...Option) []Option {
-	return slices.Concat([]Option{crf, optionNamed("preset")}, own, sizeOptions, []Option{optionNamed("target_ssim")})
+// The first of a name counts.
+func qualityOptions(own ...Option) []Option {
+	return slices.Concat(own, sizeOptions, optionsNamed("crf preset target_ssim target_vmaf target_xpsnr per_scene"))
+}
+
+// expertOptions returns the options of an encoder that takes parameters, and has these tunes.
+func expertOptions(encoder, tunes string) []Option {
+	return append(optionsNamed("encoder video_bit_depth max_bitrate encoder_params"), levelOption(encoder), optionNamed("tune").withValues(tunes))
+}
+
+func optionsNamed(names string) (list []Option) {
+	for name := range strings.FieldsSeq(names) {
+		list = append(list, optionNamed(name))
+	}
+	return list
 }
 
 // sizeOptions holds the options of encoders that accept a target bitrate or size.
@@ -43,20 +57,25 @@ var sizeOptions = []Option{optionNamed("video_bitrate"), optionNamed("size_mb")}
 
 // Video encoders.
 var (
-	X264 = VideoCodec{Name: "libx264", ID: "h264", label: "H.264",
-		Options: qualityOptions(optionNamed("crf"), optionNamed("profile"), optionNamed("encoder"), optionNamed("video_bit_depth")), Density: 0.004}
+	X264 = VideoCodec{Name: "libx264", ID: "h264", label: "H.264", Density: 0.004,
+		Options: qualityOptions(append(expertOptions("libx264", "film animation grain stillimage psnr ssim fastdecode zerolatency"), optionNamed("profile"))...)}
 	X265 = VideoCodec{Name: "libx265", ID: "hevc", label: "HEVC",
-		Options: qualityOptions(optionNamed("crf"), optionNamed("encoder"), optionNamed("video_bit_depth")), Density: 0.003}
+		Options: qualityOptions(expertOptions("libx265", "animation grain psnr ssim fastdecode zerolatency")...), Density: 0.003}
 	MPEG4 = VideoCodec{Name: "mpeg4", ID: "mpeg4", label: "MPEG-4", Options: sizeOptions, Density: 0.02}
 	VP9   = VideoCodec{Name: "libvpx-vp9", ID: "vp9", label: "VP9",
 		Options: qualityOptions(optionNamed("crf").within(0, 63), optionNamed("encoder"), optionNamed("video_bit_depth")), Density: 0.004}
 	VP8 = VideoCodec{Name: "libvpx", ID: "vp8", label: "VP8", Options: qualityOptions(optionNamed("crf").within(4, 63)), Density: 0.006}
 
-	SVTAV1 = VideoCodec{Name: "libsvtav1", ID: AnyAV1, label: "AV1", Options: av1Options, Density: 0.002}
-	AOMAV1 = VideoCodec{Name: "libaom-av1", ID: AnyAV1, label: "AV1", Options: av1Options, Density: 0.002}
+	SVTAV1 = VideoCodec{Name: "libsvtav1", ID: AnyAV1, label: "AV1", Density: 0.002,
+		Options: qualityOptions(append(expertOptions("libsvtav1", strings.Join(SVTTunes, " ")), av1CRF, optionNamed("film_grain"),
+			optionNamed("preset").withValues("0 1 2 3 4 5 6 7 8 9 10 11 12 13"))...)}
+	AOMAV1 = VideoCodec{Name: "libaom-av1", ID: AnyAV1, label: "AV1", Options: qualityOptions(av1CRF, optionNamed("video_bit_depth")), Density: 0.002}
 
 	// To SVT-AV1, a crf of 0 means its default.
-	av1Options = qualityOptions(optionNamed("crf").within(1, 63).withDefault("32"), optionNamed("video_bit_depth"))
+	av1CRF = optionNamed("crf").within(1, 63).withDefault("32")
+
+	// copiedVideo stands for the codec of the input.
+	copiedVideo = VideoCodec{Name: CopyCodec, ID: CopyCodec, label: "Copy", Options: []Option{}}
 
 	// FFV1 version 3 (RFC 9043) is the archival codec: lossless for every pixel format and bit
 	// depth, with a checksum in each slice. x264 at crf 0 is smaller, but lossless only for 8 bits,
@@ -64,8 +83,15 @@ var (
 	FFV1 = VideoCodec{Name: "ffv1", ID: "ffv1", label: "FFV1", Options: []Option{}, audio: FLAC, Lossless: true}
 )
 
+// SVTTunes names the values of SVT-AV1's parameter tune, from 0.
+var SVTTunes = []string{"vq", "psnr", "ssim"}
+
 // Audio encoders.
 var (
+	AC3 = AudioCodec{Encoder: "ac3", ID: "ac3", Layouts: "mono|stereo|3.0|4.0|5.0|5.1", bitrate: 224_000,
+		MinBitrate: 32_000, MaxBitrate: 640_000, MaxChannels: 6, minRate: 32_000, maxRate: 48_000}
+	EAC3 = AudioCodec{Encoder: "eac3", ID: "eac3", Layouts: AC3.Layouts, bitrate: 192_000,
+		MinBitrate: 32_000, MaxBitrate: 1_536_000, MaxChannels: 6, minRate: 32_000, maxRate: 48_000}
 	LAME = AudioCodec{Encoder: "libmp3lame", ID: "mp3", MinBitrate: 8_000, MaxBitrate: 320_000, MaxChannels: 2, maxRate: 48_000}
 	AAC  = AudioCodec{Encoder: "aac", ID: "aac", Layouts: "mono|stereo|3.0|4.0|5.0|5.1|7.1",
 		MinBitrate: 8_000, MaxBitrate: 512_000, MaxChannels: 8, maxRate: 96_000}
@@ -79,6 +105,21 @@ var (
 	ALAC = AudioCodec{Encoder: "alac", ID: "alac", Layouts: "mono|stereo|3.0|4.0|5.0|5.1", MaxChannels: 6, maxRate: 192_000} // its 7.1 has other speakers
 	PCM  = AudioCodec{Encoder: "pcm_s16le", ID: "pcm_s16le", MaxChannels: 8, maxRate: 192_000}
 )
+
+// choosableAudio lists the codecs that users can choose for a format that holds them.
+var choosableAudio = []AudioCodec{AAC.at(usualStereoRate), Opus.at(usualStereoRate), AC3, EAC3, FLAC, LAME.at(192_000)}
+
+const usualStereoRate = 128_000 // bits/s
+
+func audioCodecNames(codecs []AudioCodec) (names []string) {
+	for _, c := range codecs {
+		names = append(names, c.ID)
+	}
+	return append(names, CopyCodec)
+}
+
+// IsDolby reports whether the codec is AC-3 or E-AC-3.
+func (a AudioCodec) IsDolby() bool { return a.ID == AC3.ID || a.ID == EAC3.ID }
 
 // flacCompression is the encoder's own default.
 const flacCompression = 5
@@ -101,7 +142,7 @@ func (a AudioCodec) videoFormatOptions() []Option {
 func (a AudioCodec) sampleOptions() []Option {
 	list := []Option{a.channels()}
 	if rate := optionNamed("sample_rate"); a.maxRate != 0 {
-		rate.Values = rate.Values[:slices.Index(rate.Values, strconv.Itoa(a.maxRate))+1]
+		rate.Values = rate.Values[max(0, slices.Index(rate.Values, strconv.Itoa(a.minRate))) : slices.Index(rate.Values, strconv.Itoa(a.maxRate))+1]
 		list = append(list, rate)
 	}
 	if a.MaxBitrate == 0 {

@@ -14,7 +14,7 @@ type Copying struct {
 	Sound bool // all audio tracks; see [plan.Tracks.Copied] for one
 }
 
-// CopyCodec is the value of audio_codec that copies every audio track, or fails.
+// CopyCodec is the value of audio_codec that copies every audio track, or fails, and that of video_codec for the video.
 const CopyCodec = "copy"
 
 // Untouched returns the tracks that no option keeps from being copied.
@@ -40,8 +40,31 @@ func (r Request) WithoutCopying() Request {
 // MustCopyAudio reports whether the user has ruled out encoding the audio.
 func (r Request) MustCopyAudio() bool { return r.audioCodec == CopyCodec }
 
-// MayMend reports whether audio with gaps may be encoded instead of copied.
-func (r Request) MayMend() bool { return !r.Verbatim && !r.MustCopyAudio() }
+// NamesAudioCodec reports whether the user has chosen the codec in which audio is encoded.
+func (r Request) NamesAudioCodec() bool { return r.Options.AudioCodec != "" && !r.MustCopyAudio() }
+
+// MustCopyVideo reports whether the user has ruled out encoding the video.
+func (r Request) MustCopyVideo() bool { return r.Video.Codec.Name == CopyCodec }
+
+// heldVideo is like [heldAudio] for video.
+var heldVideo = map[string][]string{
+	"mkv": strings.Fields("h264 hevc av1 vp8 vp9 mpeg4 mpeg2video mpeg1video vc1 wmv1 wmv2 wmv3 msmpeg4v2 msmpeg4v3 h263 flv1 theora " +
+		"prores dnxhd dvvideo mjpeg ffv1 huffyuv ffvhuff utvideo cfhd"),
+	"mp4":  strings.Fields("h264 hevc av1 vp9 mpeg4 mpeg2video mpeg1video mjpeg"),
+	"mov":  strings.Fields("h264 hevc mpeg4 mpeg2video mpeg1video h263 prores dnxhd dvvideo mjpeg cfhd qtrle"),
+	"webm": {"vp8", "vp9", "av1"},
+	"avi":  strings.Fields("h264 mpeg4 msmpeg4v2 msmpeg4v3 dvvideo mjpeg ffv1 huffyuv ffvhuff utvideo"),
+}
+
+// HoldsVideo reports whether a video from a container can be copied into the format. Only MP4 and MOV tell every player
+// to rotate. AVI and raw video have no timestamps, and FFmpeg cannot derive those of H.264 and HEVC.
+func (f Format) HoldsVideo(film media.Stream, from media.Container) bool {
+	untimed := from == media.H264 || from == media.H265 || from == media.AVI && (film.Codec == X264.ID || film.Codec == X265.ID)
+	if f.Container == media.AVI && from != media.AVI || f.Container != media.AVI && untimed {
+		return false
+	}
+	return slices.Contains(heldVideo[f.Name], film.Codec) && (film.Upright() || f.Container == media.MOV)
+}
 
 const littleEndianPCM = " pcm_u8 pcm_s16le pcm_s24le pcm_s32le pcm_f32le pcm_f64le pcm_alaw pcm_mulaw"
 

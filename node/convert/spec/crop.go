@@ -32,9 +32,9 @@ func ParseMargins(text string) (m Margins, ok bool) {
 	return m, true
 }
 
-var cropSyntax = textSyntax{wanted: "auto, or even numbers of pixels as top:bottom:left:right", parse: func(text string) (string, bool) {
+var cropSyntax = syntaxOf("auto, or even numbers of pixels as top:bottom:left:right", func(text string) (string, bool) {
 	if m, ok := ParseMargins(text); ok {
 		return m.String(), true
 	}
 	return CropAuto, text == CropAuto
-}}
+})

@@ -23,7 +23,8 @@ type Format struct {
 	MuxArgs      []string        // its options
 	audio        AudioCodec
 	Caps         Capabilities
-	codecOptions map[string][]Option // options by the value of video_codec or audio_codec
+	audioCodecs  []AudioCodec        // that users can choose; the default first
+	codecOptions map[string][]Option // options by the value of video_codec, or of audio_codec in an audio format
 }
 
 // formats lists the formats and their defaults. Their capabilities were tested with
@@ -43,9 +44,9 @@ var formats = []Format{
 	audioFormat(Format{Name: "ogg", Type: "audio/ogg", Text: "open, Vorbis",
 		Container: media.Ogg, Muxer: "ogg", audio: Vorbis,
 		Caps: Capabilities{Covers: jpegAndPNG, Tags: true, Camera: true}}, "quality", "size_mb"),
-	withALAC(audioFormat(Format{Name: "m4a", Type: "audio/mp4", Text: "AAC for phones",
-		Container: media.MOV, Muxer: "ipod", MuxArgs: fastStart, audio: AAC,
-		Caps: Capabilities{Covers: jpegAndPNG, Chapters: true, Tags: true}}, "bitrate", "size_mb")),
+	audioFormat(Format{Name: "m4a", Type: "audio/mp4", Text: "AAC for phones",
+		Container: media.MOV, Muxer: "ipod", MuxArgs: fastStart, audio: AAC, audioCodecs: []AudioCodec{ALAC},
+		Caps: Capabilities{Covers: jpegAndPNG, Chapters: true, Tags: true}}, "bitrate", "size_mb"),
 	audioFormat(Format{Name: "opus", Type: "audio/ogg", Text: "open, smallest",
 		Container: media.Ogg, Muxer: "opus", audio: Opus.at(128_000),
 		Caps: Capabilities{Covers: jpegAndPNG, Tags: true, Camera: true}}, "bitrate", "size_mb"),
@@ -70,24 +71,47 @@ var formats = []Format{
 // fastStart moves the index to the front, so that playback can begin before the download ends.
 var fastStart = []string{"-movflags", "+faststart"}
 
-// audioFormat completes an audio format. options names its format-specific options.
+// audioFormat completes an audio format. options names the options of its default codec.
 func audioFormat(f Format, options ...string) Format {
 	f.Kind, f.Caps.Sounds = media.Audio, 1
-	own := f.audio.sampleOptions()
-	for _, name := range options {
-		own = append(own, f.audio.bounded(optionNamed(name)))
+	choice := f.listAudioCodecs()
+	if len(f.audioCodecs) > 1 {
+		choice.Default = f.audio.ID
 	}
-	f.Options = f.options(VideoCodec{}, own)
+	f.codecOptions = map[string][]Option{}
+	for _, c := range f.audioCodecs {
+		own := append(c.sampleOptions(), choice)
+		for _, name := range options {
+			own = append(own, c.bounded(optionNamed(name)))
+		}
+		f.codecOptions[c.ID], options = f.options(VideoCodec{}, own), nil
+		if c.ID != f.audio.ID && c.MaxBitrate != 0 {
+			f.codecOptions[c.ID] = f.options(VideoCodec{}, append(own, c.bounded(optionNamed("bitrate"))))
+		}
+	}
+	f.Options = f.codecOptions[f.audio.ID]
 	return f
 }
 
-// withALAC adds the choice of Apple Lossless to an audio format.
-func withALAC(f Format) Format {
-	choice := optionNamed("audio_codec").withDefault(AAC.ID)
-	choice.Values = []string{AAC.ID, ALAC.ID, CopyCodec}
-	f.Options = f.options(VideoCodec{}, append([]Option{choice}, f.Options...))
-	f.codecOptions = map[string][]Option{ALAC.ID: f.options(VideoCodec{}, append(ALAC.sampleOptions(), choice))}
-	return f
+// listAudioCodecs completes f.audioCodecs, and returns the option that chooses among them.
+func (f *Format) listAudioCodecs() Option {
+	f.audioCodecs = slices.Insert(f.audioCodecs, 0, f.audio)
+	for _, c := range choosableAudio {
+		if c.ID != f.audio.ID && slices.Contains(heldAudio[f.Name], c.ID) {
+			f.audioCodecs = append(f.audioCodecs, c)
+		}
+	}
+	choice := optionNamed("audio_codec")
+	choice.Values = audioCodecNames(f.audioCodecs)
+	return choice
+}
+
+// audioCodec finds one of the format's audio codecs by its name.
+func (f Format) audioCodec(name string) (AudioCodec, bool) {
+	if i := slices.IndexFunc(f.audioCodecs, func(c AudioCodec) bool { return c.ID == name }); i >= 0 {
+		return f.audioCodecs[i], true
+	}
+	return AudioCodec{}, false
 }
 
 // videoFormat completes a video format.
@@ -95,19 +119,19 @@ func videoFormat(f Format, codecs ...VideoCodec) Format {
 	f.Kind, f.Caps.Sounds = media.Video, maxAudioTracks
 	f.VideoCodecs = codecs
 	f.codecOptions = map[string][]Option{}
-	choice := optionNamed("video_codec")
+	choice, audioChoice := optionNamed("video_codec"), f.listAudioCodecs()
 	choice.Default = codecs[0].Name
 	for _, c := range codecs {
 		choice.Values = append(choice.Values, c.Name)
 	}
-	for _, c := range codecs {
+	for _, c := range append(codecs, copiedVideo) {
 		if !slices.Contains(choice.Values, c.ID) {
 			choice.Values = append(choice.Values, c.ID)
 		}
 	}
 	for _, name := range choice.Values {
 		c, _ := f.codec(name)
-		f.codecOptions[name] = f.options(c, slices.Concat(c.Options, f.audioCodecFor(c).videoFormatOptions(), []Option{choice}))
+		f.codecOptions[name] = f.options(c, slices.Concat(c.Options, f.audioCodecFor(c, "").videoFormatOptions(), []Option{choice, audioChoice}))
 	}
 	f.Options = f.codecOptions[choice.Default]
 	return f
@@ -126,16 +150,30 @@ func (f Format) options(codec VideoCodec, given []Option) []Option {
 	return list
 }
 
-// allowed returns the options accepted with a codec. An empty name means the default codec.
-func (f Format) allowed(codec string) []Option {
-	if list, ok := f.codecOptions[codec]; ok {
+// allowed returns the options accepted with the chosen codecs.
+func (f Format) allowed(o Options) []Option {
+	list, ok := f.codecOptions[o.VideoCodec]
+	if f.Kind == media.Audio {
+		list, ok = f.codecOptions[o.AudioCodec]
+	}
+	if !ok {
+		list = f.Options
+	}
+	sound, named := f.audioCodec(o.AudioCodec)
+	if !named || f.Kind == media.Audio {
 		return list
 	}
-	return f.Options
+	codec, _ := f.codec(o.VideoCodec)
+	usual := f.audioCodecFor(codec, "").videoFormatOptions()
+	list = slices.DeleteFunc(slices.Clone(list), func(o Option) bool { _, ok := option(usual, o.Name); return ok })
+	return f.options(codec, append(list, sound.videoFormatOptions()...))
 }
 
-// audioCodecFor returns the audio codec to pair with a video codec.
-func (f Format) audioCodecFor(codec VideoCodec) AudioCodec {
+// audioCodecFor returns the audio codec with a name, or else the one to pair with a video codec.
+func (f Format) audioCodecFor(codec VideoCodec, name string) AudioCodec {
+	if named, ok := f.audioCodec(name); ok {
+		return named
+	}
 	if codec.audio.Encoder != "" {
 		return codec.audio
 	}
@@ -172,6 +210,9 @@ func (f Format) codec(name string) (VideoCodec, bool) {
 	if name == "" && len(f.VideoCodecs) > 0 {
 		return f.VideoCodecs[0], true
 	}
+	if name == CopyCodec && f.Kind == media.Video {
+		return copiedVideo, true
+	}
 	i := slices.IndexFunc(f.VideoCodecs, func(c VideoCodec) bool { return c.Name == name || c.ID == name })
 	if i < 0 {
 		return VideoCodec{}, false
@@ -187,7 +228,7 @@ type CodecChoice struct {
 
 // Codecs returns one choice for each codec, the default first, or nil if there is nothing to choose.
 func (f Format) Codecs() (all []CodecChoice) {
-	offer := func(name, label string) { all = append(all, CodecChoice{name, label, f.allowed(name)}) }
+	offer := func(name, label string) { all = append(all, CodecChoice{name, label, f.codecOptions[name]}) }
 	for _, c := range f.VideoCodecs {
 		switch c.Name {
 		case AOMAV1.Name:
@@ -197,10 +238,11 @@ func (f Format) Codecs() (all []CodecChoice) {
 			offer(c.Name, c.label)
 		}
 	}
-	choice, _ := option(f.Options, "audio_codec")
-	for _, name := range choice.Values {
-		if name != CopyCodec {
-			offer(name, strings.ToUpper(name))
+	if f.Kind == media.Video {
+		offer(CopyCodec, copiedVideo.label)
+	} else if len(f.audioCodecs) > 1 {
+		for _, c := range f.audioCodecs {
+			offer(c.ID, strings.ToUpper(c.ID))
 		}
 	}
 	return all

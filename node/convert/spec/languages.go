@@ -63,8 +63,8 @@ const BurnForced = "forced"
 // BurnFile is the value for the first subtitle file that comes with the request.
 const BurnFile = "file"
 
-var burnSyntax = textSyntax{wanted: "a language code such as en, the number of a subtitle track from 1, forced, or file",
-	parse: func(text string) (string, bool) {
+var burnSyntax = syntaxOf("a language code such as en, the number of a subtitle track from 1, forced, or file",
+	func(text string) (string, bool) {
 		if n, err := strconv.Atoi(text); err == nil {
 			return strconv.Itoa(n), n > 0
 		}
@@ -72,7 +72,7 @@ var burnSyntax = textSyntax{wanted: "a language code such as en, the number of a
 			return text, true
 		}
 		return BaseLanguage(text)
-	}}
+	})
 
 // quickTimeLanguages maps codes of ISO 639-2 to their twins, which alone FFmpeg writes to MOV.
 var quickTimeLanguages = map[string]string{

@@ -14,7 +14,7 @@ import (
 // An Option describes a conversion setting that a user can choose.
 type Option struct {
 	Name    string   `json:"name"`
-	Type    string   `json:"type"`             // bitrate, integer, number, time, choice or text
+	Type    string   `json:"type"`             // bitrate, integer, number, time, choice, switch, text or list
 	Default string   `json:"default"`          // as text; empty: nothing is done unless it is chosen
 	Min     float64  `json:"min"`              // of a number; of a bitrate in bits/s; of a time in seconds
 	Max     float64  `json:"max"`              // of a number; of a bitrate in bits/s; of a time in seconds
@@ -60,8 +60,46 @@ func (o Option) withDefault(value string) Option {
 // Presets trade time for size; the names are those of x264.
 var Presets = []string{"ultrafast", "superfast", "veryfast", "faster", "fast", "medium", "slow", "slower", "veryslow"}
 
+// svtSpeeds has the preset of SVT-AV1 for each of the [Presets].
+var svtSpeeds = []int{12, 11, 10, 9, 8, 7, 6, 4, 2}
+
+// SVTSpeed returns the number of the preset for SVT-AV1.
+func (v VideoSettings) SVTSpeed() int {
+	if n, err := strconv.Atoi(v.Preset); err == nil {
+		return n
+	}
+	return svtSpeeds[v.Speed()]
+}
+
+// Speed returns the position in [Presets] of the preset, or of the one that is closest to its number.
+func (v VideoSettings) Speed() int {
+	if n, err := strconv.Atoi(v.Preset); err == nil {
+		return slices.IndexFunc(svtSpeeds, func(speed int) bool { return speed <= max(n, slices.Min(svtSpeeds)) })
+	}
+	return max(0, slices.Index(Presets, v.Preset))
+}
+
+// withValues returns o with more choices.
+func (o Option) withValues(words string) Option {
+	o.Values = slices.Concat(o.Values, strings.Fields(words))
+	return o
+}
+
+// switchWord returns [On] or off for the usual ways to say that.
+func switchWord(word string) string {
+	switch word {
+	case "1", "yes", "on":
+		return On
+	case "0", "no", "off":
+		return off
+	}
+	return word
+}
+
 // Choice values that the code refers to.
 const (
+	On, off = "true", "false" // of a switch
+
 	Software  = "software"
 	Hardware  = "hardware"
 	copyAuto  = "auto"
@@ -87,6 +125,8 @@ const (
 
 const maxTime = 100*3600 - 1 // seconds: 99:59:59
 
+const minKeySeconds, maxKeySeconds = 0.01, 60
+
 // option finds an option in a list.
 func option(list []Option, name string) (Option, bool) {
 	i := slices.IndexFunc(list, func(o Option) bool { return o.Name == name })
@@ -107,6 +147,8 @@ func (v value) put(field any) {
 	switch field := field.(type) {
 	case *string:
 		*field = v.word
+	case *bool:
+		*field = v.word == On
 	case *Bitrate:
 		*field = Bitrate(v.n)
 	case *int:
@@ -155,17 +197,15 @@ func unlessZero[T int | float64 | Bitrate](n T, s string) string {
 
 // read parses and validates a value. Its error is an [*OptionError].
 func (o Option) read(s string) (value, error) {
-	if o.Type == "choice" {
-		if word := strings.ToLower(s); slices.Contains(o.Values, word) {
-			return value{n: numberIn(word), word: word}, nil
-		}
-		return value{}, &OptionError{Field: "options." + o.Name, Reason: "choose one of " + strings.Join(o.Values, ", ")}
+	if o.Type == "choice" || o.Type == "switch" {
+		return o.readChoice(strings.ToLower(s))
 	}
-	if syntax := row(o.Name).syntax; o.Type == "text" {
-		if word, ok := syntax.parse(strings.ToLower(strings.TrimSpace(s))); ok {
-			return value{word: word}, nil
+	if syntax := row(o.Name).syntax; syntax != nil {
+		word, err := syntax(strings.ToLower(strings.TrimSpace(s)))
+		if err != nil {
+			return value{}, &OptionError{Field: "options." + o.Name, Reason: err.Error()}
 		}
-		return value{}, &OptionError{Field: "options." + o.Name, Reason: "must be " + syntax.wanted}
+		return value{word: word}, nil
 	}
 	n, wanted, ok := o.number(strings.TrimSpace(s))
 	switch {
@@ -175,6 +215,20 @@ func (o Option) read(s string) (value, error) {
 		return value{}, &OptionError{Field: "options." + o.Name, Reason: fmt.Sprintf("%s is not in %s", strings.TrimSpace(s), o.rangeText())}
 	}
 	return value{n: n}, nil
+}
+
+func (o Option) readChoice(word string) (value, error) {
+	if usual := row(o.Name).spelling; usual != nil {
+		word = usual(word)
+	}
+	if slices.Contains(o.Values, word) {
+		return value{n: numberIn(word), word: word}, nil
+	}
+	reason := "choose one of " + strings.Join(o.Values, ", ")
+	if _, isNumber := ParseNumber(word); o.Name == "preset" && !isNumber {
+		reason += "; this is the speed of the encoder, and purpose takes presets such as phone"
+	}
+	return value{}, &OptionError{Field: "options." + o.Name, Reason: reason}
 }
 
 // number parses a numeric value without checking its range. wanted describes the expected syntax.
@@ -189,7 +243,7 @@ func (o Option) number(s string) (n float64, wanted string, ok bool) {
 	case o.Type == "time":
 		n, ok = parseTime(s)
 		return n, "seconds or a time such as 1:02:03.5", ok
-	case o.Name == "fps":
+	case o.Name == "fps", o.Name == "max_fps":
 		n, ok = parseRate(s)
 		return n, "a number such as 25, 29.97 or 30000/1001", ok
 	}

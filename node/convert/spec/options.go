@@ -1,7 +1,7 @@
 package spec
 
 import (
-	"cmp"
+	"errors"
 	"strconv"
 
 	"malla/node/media"
@@ -44,10 +44,20 @@ type Options struct {
 	Denoise           string `json:"denoise,omitempty"`
 	CameraData        string `json:"camera_data,omitempty"`
 	ScanType          string `json:"scan_type,omitempty"`
-}
 
-// codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
-func (o Options) codec() string { return cmp.Or(o.VideoCodec, o.AudioCodec) }
+	Audio            string  `json:"audio,omitempty"`
+	Subtitle         string  `json:"subtitle,omitempty"`
+	Tune             string  `json:"tune,omitempty"`
+	FilmGrain        int     `json:"film_grain,omitempty"`
+	Level            string  `json:"level,omitempty"`
+	MaxBitrate       Bitrate `json:"max_bitrate,omitempty"`
+	MaxFPS           float64 `json:"max_fps,omitempty"`
+	KeyframeInterval float64 `json:"keyframe_interval,omitempty"`
+	EncoderParams    string  `json:"encoder_params,omitempty"`
+	TargetVMAF       float64 `json:"target_vmaf,omitempty"`
+	TargetXPSNR      float64 `json:"target_xpsnr,omitempty"`
+	PerScene         string  `json:"per_scene,omitempty"`
+}
 
 // An optionRow defines an option. Packages plan and encode implement its effect.
 type optionRow struct {
@@ -59,16 +69,27 @@ type optionRow struct {
 	conflicts  []string                      // conflicting options
 	inRecipe   bool                          // [Request.Canonical] writes it explicitly
 	level      int                           // nodes below this format level do not know it
-	syntax     textSyntax                    // of the type text
+	syntax     textSyntax                    // of the types text and list
+	spelling   func(string) string           // turns other spellings of a choice into the usual one; may be nil
 }
 
-// A textSyntax says which values an option of the type text accepts.
-type textSyntax struct {
-	parse  func(string) (canonical string, ok bool)
-	wanted string // for error messages
+// A textSyntax returns the canonical form of a text in lower case, or the reason for users why it is invalid.
+type textSyntax func(string) (string, error)
+
+// syntaxOf returns a syntax that has one reason for all errors.
+func syntaxOf(wanted string, parse func(string) (canonical string, ok bool)) textSyntax {
+	return func(text string) (string, error) {
+		if word, ok := parse(text); ok {
+			return word, nil
+		}
+		return "", errors.New("must be " + wanted)
+	}
 }
 
-var languageList = textSyntax{parseLanguages, "language codes such as en,es or eng,spa, or none"}
+var languageList = syntaxOf("language codes such as en,es or eng,spa, or none", parseLanguages)
+
+// anyParams leaves the parameters to [Request.resolveParams], which knows the codec.
+func anyParams(text string) (string, error) { return text, nil }
 
 // Values for optionRow.unaffected.
 var (
@@ -80,7 +101,8 @@ var (
 // Values for optionRow.appliesTo.
 func everyFormat(Format, VideoCodec) bool       { return true }
 func everyVideo(f Format, _ VideoCodec) bool    { return f.Kind == media.Video }
-func lossyVideo(f Format, c VideoCodec) bool    { return f.Kind == media.Video && !c.Lossless }
+func encodedVideo(f Format, c VideoCodec) bool  { return f.Kind == media.Video && c.Name != CopyCodec }
+func lossyVideo(f Format, c VideoCodec) bool    { return encodedVideo(f, c) && !c.Lossless }
 func attachesFiles(f Format, _ VideoCodec) bool { return f.Caps.Files[media.AnyFile] }
 
 // optionTable lists all options in the order of the UI and of recipes. The codec comes first
@@ -88,19 +110,18 @@ func attachesFiles(f Format, _ VideoCodec) bool { return f.Caps.Files[media.AnyF
 var optionTable = []optionRow{
 	{
 		Option: Option{Name: "video_codec", Type: "choice",
-			Label: "Video codec", Example: "hevc"},
+			Label: "Video codec", Example: "hevc", Meaning: map[string]string{CopyCodec: "keep the original"}},
 		choice:     func(o *Options) any { return &o.VideoCodec },
 		setting:    func(r *Request) any { return nil },
 		unaffected: both,
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "audio_codec", Type: "choice", Values: []string{CopyCodec},
-			Label: "Audio codec", Hint: "A copy keeps the full quality, and so does ALAC in M4A", Example: CopyCodec,
+		Option: Option{Name: "audio_codec", Type: "choice",
+			Label: "Audio codec", Hint: "A copy keeps the full quality, and so do FLAC and ALAC", Example: CopyCodec,
 			Meaning: map[string]string{CopyCodec: "keep the original"}},
 		choice:     func(o *Options) any { return &o.AudioCodec },
 		setting:    func(r *Request) any { return &r.audioCodec },
-		appliesTo:  everyFormat,
 		unaffected: both,
 		inRecipe:   true,
 		level:      9,
@@ -179,16 +200,95 @@ var optionTable = []optionRow{
 		Option: Option{Name: "target_ssim", Type: "number", Min: 0.8, Max: 0.999,
 			Label: "Target quality (SSIM)", Hint: "Finds the CRF on samples; 1 would equal the original", Example: "0.98"},
 		choice:     func(o *Options) any { return &o.TargetSSIM },
-		setting:    func(r *Request) any { return &r.Video.TargetSSIM },
+		setting:    func(r *Request) any { return &r.Video.Target },
 		unaffected: audioOnly,
 		conflicts:  []string{"crf", "video_bitrate", "size_mb"},
+	},
+	{
+		Option: Option{Name: "target_vmaf", Type: "number", Min: 50, Max: 99,
+			Label: "Target quality (VMAF)", Hint: "Finds the CRF on samples; needs an FFmpeg with libvmaf", Example: "95"},
+		choice:     func(o *Options) any { return &o.TargetVMAF },
+		setting:    func(r *Request) any { return &r.Video.Target },
+		unaffected: audioOnly,
+		conflicts:  []string{"crf", "video_bitrate", "size_mb", "target_ssim"},
+		level:      10,
+	},
+	{
+		Option: Option{Name: "target_xpsnr", Type: "number", Min: 20, Max: 60, Unit: "dB",
+			Label: "Target quality (XPSNR)", Hint: "Finds the CRF on samples; needs FFmpeg 7.1 or later", Example: "40"},
+		choice:     func(o *Options) any { return &o.TargetXPSNR },
+		setting:    func(r *Request) any { return &r.Video.Target },
+		unaffected: audioOnly,
+		conflicts:  []string{"crf", "video_bitrate", "size_mb", "target_ssim", "target_vmaf"},
+		level:      10,
+	},
+	{
+		Option: Option{Name: "per_scene", Type: "switch", Default: off, Values: []string{off, On},
+			Label: "Quality for each scene", Hint: "Gives each scene the CRF at which it reaches the target quality", Example: On,
+			Meaning: map[string]string{off: "one CRF for the film", On: "a CRF for each scene"}},
+		choice:     func(o *Options) any { return &o.PerScene },
+		setting:    func(r *Request) any { return &r.Video.PerScene },
+		unaffected: both,
+		spelling:   switchWord,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "max_bitrate", Type: "bitrate", Min: LeastVideoRate, Max: MostVideoRate,
+			Label: "Highest video bit rate", Hint: "Limits the peaks, for players with a buffer of two seconds", Example: "8000k"},
+		choice:     func(o *Options) any { return &o.MaxBitrate },
+		setting:    func(r *Request) any { return &r.Video.MaxBitrate },
+		unaffected: audioOnly,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "level", Type: "choice",
+			Label: "Level", Hint: "Keeps the video within what a device can play", Example: "4.1"},
+		choice:     func(o *Options) any { return &o.Level },
+		setting:    func(r *Request) any { return &r.Video.Level },
+		unaffected: audioOnly,
+		spelling:   levelWord,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "tune", Type: "choice",
+			Label: "Tune", Hint: "Adapts the encoder to a kind of video", Example: "animation"},
+		choice:     func(o *Options) any { return &o.Tune },
+		setting:    func(r *Request) any { return &r.Video.Tune },
+		unaffected: audioOnly,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "film_grain", Type: "integer", Max: 50,
+			Label: "Film grain", Hint: "Players add this much grain, which costs almost no space", Example: "8"},
+		choice:     func(o *Options) any { return &o.FilmGrain },
+		setting:    func(r *Request) any { return &r.Video.FilmGrain },
+		unaffected: audioOnly,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "keyframe_interval", Type: "number", Min: minKeySeconds, Max: maxKeySeconds, Unit: "s",
+			Label: "Keyframe interval", Hint: "The longest time between keyframes; shorter seeks faster and makes larger files", Example: "2"},
+		choice:     func(o *Options) any { return &o.KeyframeInterval },
+		setting:    func(r *Request) any { return &r.Video.KeySeconds },
+		appliesTo:  lossyVideo,
+		unaffected: audioOnly,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "encoder_params", Type: "text",
+			Label: "Encoder parameters", Hint: "Settings of x264, x265 or SVT-AV1, such as aq-mode=3:psy-rd=1.0", Example: "aq-mode=2"},
+		choice:     func(o *Options) any { return &o.EncoderParams },
+		setting:    func(r *Request) any { return &r.Video.Params },
+		unaffected: audioOnly,
+		syntax:     anyParams,
+		level:      10,
 	},
 	{
 		Option: Option{Name: "resolution", Type: "choice", Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
 			Label: "Resolution", Hint: "Limits the shorter side; never upscales", Example: "720p"},
 		choice:     func(o *Options) any { return &o.Resolution },
 		setting:    func(r *Request) any { return &r.Video.ShortSide },
-		appliesTo:  everyVideo,
+		appliesTo:  encodedVideo,
 		unaffected: audioOnly,
 	},
 	{
@@ -206,8 +306,18 @@ var optionTable = []optionRow{
 			Label: "Frame rate", Hint: "Same as the original by default", Example: "25"},
 		choice:     func(o *Options) any { return &o.FPS },
 		setting:    func(r *Request) any { return &r.Video.FPS },
-		appliesTo:  everyVideo,
+		appliesTo:  encodedVideo,
 		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "max_fps", Type: "number", Min: 1, Max: 120,
+			Label: "Highest frame rate", Hint: "Lowers a higher frame rate, and keeps any other", Example: "30"},
+		choice:     func(o *Options) any { return &o.MaxFPS },
+		setting:    func(r *Request) any { return &r.Video.MaxFPS },
+		appliesTo:  encodedVideo,
+		unaffected: audioOnly,
+		conflicts:  []string{"fps"},
+		level:      10,
 	},
 	{
 		Option: Option{Name: "deinterlace", Type: "choice", Default: DeinterlaceAuto, Values: []string{DeinterlaceAuto, DeinterlaceNever},
@@ -317,6 +427,28 @@ var optionTable = []optionRow{
 		unaffected: both,
 		syntax:     languageList,
 		level:      9,
+	},
+	{
+		Option: Option{Name: "audio", Type: "list",
+			Label: "Audio tracks", Hint: "The tracks to make, by number or language, such as 1:codec=aac,channels=2; 1:codec=copy", Example: "1"},
+		choice:     func(o *Options) any { return &o.Audio },
+		setting:    func(r *Request) any { return &r.Options.Audio },
+		appliesTo:  everyFormat,
+		unaffected: both,
+		conflicts:  []string{"audio_languages"},
+		syntax:     audioTracks.canonical,
+		level:      10,
+	},
+	{
+		Option: Option{Name: "subtitle", Type: "list",
+			Label: "Subtitle tracks", Hint: "The tracks to keep, by number or language, such as 2:default; es:forced", Example: "1:default"},
+		choice:     func(o *Options) any { return &o.Subtitle },
+		setting:    func(r *Request) any { return &r.Options.Subtitle },
+		appliesTo:  everyVideo,
+		unaffected: both,
+		conflicts:  []string{"subtitle_languages"},
+		syntax:     subtitleTracks.canonical,
+		level:      10,
 	},
 	{
 		Option: Option{Name: "burn_subtitles", Type: "text",

@@ -2,6 +2,7 @@ package spec
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -48,6 +49,11 @@ const maxOptions = 4 << 10
 
 // readOptions parses options for [NewRequest]. Conflicts between options are left to [Resolve].
 func readOptions(format string, raw json.RawMessage) (Options, error) {
+	return readOptionsOver(Options{}, format, raw)
+}
+
+// readOptionsOver is like [readOptions] for options that override those of a preset, and so may rely on its codecs.
+func readOptionsOver(preset Options, format string, raw json.RawMessage) (Options, error) {
 	f, err := Lookup(format)
 	if err != nil {
 		return Options{}, err
@@ -72,9 +78,10 @@ func readOptions(format string, raw json.RawMessage) (Options, error) {
 		if !ok {
 			continue
 		}
-		opt, ok := option(f.allowed(o.codec()), row.Name)
+		codecs := Options{VideoCodec: cmp.Or(o.VideoCodec, preset.VideoCodec), AudioCodec: cmp.Or(o.AudioCodec, preset.AudioCodec)}
+		opt, ok := option(f.allowed(codecs), row.Name)
 		if !ok {
-			return Options{}, &OptionError{Field: "options." + row.Name, Reason: f.notApplicable(row.Name, o)}
+			return Options{}, &OptionError{Field: "options." + row.Name, Reason: f.notApplicable(row.Name, codecs)}
 		}
 		if err := row.set(&o, opt, plainText(v)); err != nil {
 			return Options{}, err
@@ -109,13 +116,13 @@ func (row *optionRow) set(o *Options, bounds Option, s string) error {
 func (f Format) notApplicable(name string, o Options) string {
 	codec, _ := f.codec(o.VideoCodec)
 	for _, other := range f.VideoCodecs {
-		if _, ok := option(f.allowed(other.Name), name); ok {
+		if _, ok := option(f.allowed(Options{VideoCodec: other.Name, AudioCodec: o.AudioCodec}), name); ok {
 			return fmt.Sprintf("does not apply to the codec %s; omit it or choose another video_codec", codec.Name)
 		}
 	}
-	for _, other := range f.Codecs() {
-		if _, ok := option(other.Options, name); ok {
-			return "applies only with the audio_codec " + other.Name + "; omit it or choose that codec"
+	for _, other := range f.audioCodecs {
+		if _, ok := option(f.allowed(Options{VideoCodec: o.VideoCodec, AudioCodec: other.ID}), name); ok {
+			return "applies only with another audio_codec, such as " + other.ID + "; omit it or choose that codec"
 		}
 	}
 	return fmt.Sprintf("does not apply to %s; %s", f.Name, f.describeOptions(f.Options))

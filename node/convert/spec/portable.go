@@ -17,13 +17,14 @@ type Portable struct {
 	Preset     string  `json:"preset,omitempty"`
 	KeepsTree  bool    `json:"keeps_tree,omitempty"`
 	LooksAhead bool    `json:"looks_ahead,omitempty"`
+	OneCRF     bool    `json:"one_crf,omitempty"` // although Options ask for one for each scene
 }
 
 // Portable returns the request in the form that can be sent.
 func (r Request) Portable() (Portable, error) {
 	options, err := json.Marshal(r.Options)
 	v := r.Video
-	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead}, err
+	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead, r.Options.PerScene == On && !v.PerScene}, err
 }
 
 // Request is the inverse of [Request.Portable].
@@ -36,6 +37,7 @@ func (p Portable) Request() (Request, error) {
 	if p.Preset != r.Video.Preset && !slices.Contains(Presets, p.Preset) || p.CRF < 0 || p.CRF > worstCRF {
 		return r, errors.New("the preset or the CRF is not valid")
 	}
+	r.Video.PerScene = r.Video.PerScene && !p.OneCRF
 	if p.ByCRF {
 		r.SizeMB, r.Video.Bitrate = 0, 0
 	}

@@ -88,7 +88,7 @@ func (p Purpose) parse(format string, options json.RawMessage) (_ Request, err e
 			return Request{}, err
 		}
 	}
-	chosen, err := readOptions(p.Format, options)
+	chosen, err := readOptionsOver(p.Options, p.Format, options)
 	if err != nil {
 		return Request{}, err
 	}
@@ -129,9 +129,10 @@ func (p Purpose) with(chosen Options) (Request, error) {
 	o := chosen
 	for _, row := range optionTable {
 		usual := row.chosen(&p.Options)
-		opt, taken := option(f.allowed(o.codec()), row.Name)
+		opt, taken := option(f.allowed(o), row.Name)
 		taken = taken && (row.Name != "audio_codec" || slices.Contains(opt.Values, usual)) // it may be for another format
-		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) || usual == CopyCodec && chosen.changesAudio() {
+		taken = taken && (row.Name != "per_scene" || o.hasTarget())
+		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) || row.Name == "audio_codec" && usual == CopyCodec && chosen.changesAudio() {
 			continue
 		}
 		if rate, ok := row.choice(&p.Options).(*Bitrate); ok && !row.unaffected.Sound && p.Options.Channels == 2 && chosen.Channels > 2 {

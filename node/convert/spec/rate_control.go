@@ -18,8 +18,22 @@ func (r Request) HasCRF() bool {
 	return ok && r.Video.Encoder != Hardware
 }
 
-// SearchesCRF reports whether the CRF must be found on samples, because the user asked for an SSIM.
-func (r Request) SearchesCRF() bool { return r.Video.TargetSSIM != 0 }
+// SearchesCRF reports whether the CRF must be found on samples, because the user asked for a score.
+func (r Request) SearchesCRF() bool { return r.Video.Target != 0 }
+
+func (o Options) hasTarget() bool {
+	return o.TargetSSIM != 0 || o.TargetVMAF != 0 || o.TargetXPSNR != 0
+}
+
+func (o Options) metric() ffmpeg.Metric {
+	switch {
+	case o.TargetVMAF != 0:
+		return ffmpeg.VMAF
+	case o.TargetXPSNR != 0:
+		return ffmpeg.XPSNR
+	}
+	return ffmpeg.SSIM
+}
 
 // SharesBits reports whether the video has a size or bitrate that segments can reach with a [plan.Budget].
 // VP8 cannot: in two passes, its segments ignore their CRF.

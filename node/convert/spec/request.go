@@ -32,6 +32,9 @@ type Request struct {
 	BurnSubtitles     string // see [burnSyntax]
 	CameraData        string // whether to attach [media.CameraFile]
 
+	AudioTracks    []AudioTrack    // of the output; nil: they are not listed
+	SubtitleTracks []SubtitleTrack // likewise
+
 	audioCodec string // if the format has a choice
 }
 
@@ -43,11 +46,23 @@ type VideoSettings struct {
 	Profile    string  // of H.264, for old players; empty: the encoder's own choice
 	CRF        float64 // has a fraction only after [Request.AtCRF]
 	Bitrate    int     // bits/s, in two passes; 0: by CRF
-	TargetSSIM float64 // the CRF is searched on samples; 0: it is given
-	BitDepth   int     // 0: it depends on the codec and the input
-	KeepsTree  bool    // x264 uses its macroblock tree even with the fastest preset
-	LooksAhead bool    // a segment has two passes at its CRF: libvpx and libaom need them for their best reference frames
+	Target     float64 // score in Metric for which the CRF is searched; 0: the CRF is given
+	Metric     ffmpeg.Metric
+	PerScene   bool // each scene gets its own CRF
+	BitDepth   int  // 0: it depends on the codec and the input
+	KeepsTree  bool // x264 uses its macroblock tree even with the fastest preset
+	LooksAhead bool // a segment has two passes at its CRF: libvpx and libaom need them for their best reference frames
 
+	Tune       string
+	FilmGrain  int     // strength of synthetic grain
+	Level      string  // see [VideoSettings.ChosenLevel]
+	MaxBitrate int     // bits/s; 0: unlimited
+	Buffer     int     // bits that a player stores at that rate; 0: those of two seconds
+	KeySeconds float64 // longest time between keyframes; 0: KeyFrames applies
+	KeyFrames  int     // 0: the encoder's default
+	Params     string  // canonical parameters of the encoder, without those that became other fields
+
+	MaxFPS      float64 // 0: unlimited
 	ShortSide   int     // limit of the shorter side in pixels; 0: unchanged
 	FPS         float64 // 0: unchanged
 	Crop        string  // see [cropSyntax]
@@ -86,7 +101,7 @@ func Resolve(format string, o Options) (Request, error) {
 	if err != nil {
 		return Request{}, err
 	}
-	r := Request{Options: o, Format: f, Audio: AudioSettings{Codec: f.audio, Compression: flacCompression}}
+	r := Request{Options: o, Format: f, Audio: AudioSettings{Compression: flacCompression}}
 	if f.Kind == media.Video {
 		var ok bool
 		r.Video.Codec, ok = f.codec(o.VideoCodec)
@@ -95,13 +110,13 @@ func Resolve(format string, o Options) (Request, error) {
 			_, err := opt.read(o.VideoCodec)
 			return Request{}, err
 		}
-		r.Audio.Codec = f.audioCodecFor(r.Video.Codec)
 		if o.VideoCodec != "" && o.VideoCodec != AnyAV1 {
 			r.Options.VideoCodec = r.Video.Codec.Name // which nodes of every version know
 		}
 	}
+	r.Audio.Codec = f.audioCodecFor(r.Video.Codec, o.AudioCodec)
 	r.Audio.Bitrate = r.Audio.Codec.bitrate
-	allowed := f.allowed(o.codec())
+	allowed := f.allowed(o)
 	for _, row := range optionTable {
 		given := row.chosen(&o)
 		opt, ok := option(allowed, row.Name)
@@ -118,10 +133,11 @@ func Resolve(format string, o Options) (Request, error) {
 		}
 		v.put(row.setting(&r))
 	}
-	if r.audioCodec == ALAC.ID {
-		r.Audio.Codec = ALAC
+	r.Video.Metric = o.metric()
+	if err := cmp.Or(r.checkConflicts(o), r.resolveParams(), r.checkEncoderSettings()); err != nil {
+		return r, err
 	}
-	return r, r.checkConflicts(o)
+	return r, r.resolveTracks(r.Options.Audio, r.Options.Subtitle)
 }
 
 // checkConflicts checks for conflicts between options.
@@ -130,14 +146,14 @@ func (r *Request) checkConflicts(o Options) error {
 		if r.MustCopyAudio() && !row.unaffected.Sound && o.has(row.Name) {
 			return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with the audio_codec copy; omit one of them"}
 		}
+		if r.MustCopyVideo() && !row.unaffected.Film && o.has(row.Name) {
+			return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with the video_codec copy; omit one of them"}
+		}
 		for _, other := range row.conflicts {
 			if o.has(row.Name) && o.has(other) {
 				return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with " + other + "; omit one of them"}
 			}
 		}
-	}
-	if r.SearchesCRF() && r.Video.Encoder == Hardware {
-		return &OptionError{Field: "options.target_ssim", Reason: "needs a software encoder; omit it or encoder"}
 	}
 	if r.To != 0 && r.To <= r.From {
 		return &OptionError{Field: "options.to", Reason: "must be later than from"}
@@ -145,8 +161,8 @@ func (r *Request) checkConflicts(o Options) error {
 	if r.Video.Profile != "" && r.Video.Profile != "high" && r.Video.CRF == 0 && o.CRF != nil {
 		return &OptionError{Field: "options.crf", Reason: "must be 1 or more for the profile " + r.Video.Profile + ", which cannot be lossless"}
 	}
-	if r.Video.BitDepth == 10 && (r.Video.Profile != "" || r.Video.Encoder == Hardware) {
-		return &OptionError{Field: "options.video_bit_depth", Reason: "cannot be 10 with a profile or a hardware encoder; omit one of them"}
+	if r.Video.BitDepth == 10 && (r.Video.Profile != "" || r.Video.Encoder == Hardware && r.Video.Codec.Name == X264.Name) {
+		return &OptionError{Field: "options.video_bit_depth", Reason: "cannot be 10 with a profile or a hardware encoder for H.264; omit one of them"}
 	}
 	if r.AudioLanguages == NoTracks && r.Format.Kind == media.Audio {
 		return &OptionError{Field: "options.audio_languages", Reason: "cannot be none for an audio format; omit it or name a language"}
@@ -154,8 +170,34 @@ func (r *Request) checkConflicts(o Options) error {
 	if r.Audio.Codec.Encoder == Vorbis.Encoder && r.SizeMB != 0 && r.Audio.SampleRate != 0 && r.Audio.SampleRate != 44_100 && r.Audio.SampleRate != 48_000 {
 		return &OptionError{Field: "options.sample_rate", Reason: "must be 44100 or 48000 for ogg with size_mb"}
 	}
-	if r.SizeMB != 0 && o.AudioBitrate == 0 {
+	if r.SizeMB != 0 && r.Audio.Codec.MaxBitrate == 0 {
+		return &OptionError{Field: "options.size_mb", Reason: "cannot be combined with the audio_codec " + r.Audio.Codec.ID + "; omit one of them"}
+	}
+	if r.SizeMB != 0 && o.AudioBitrate == 0 && !r.Audio.Codec.IsDolby() {
 		r.Audio.Bitrate = 0 // derived from the size later
+	}
+	return nil
+}
+
+// checkEncoderSettings checks that the video encoder can follow all settings together.
+func (r *Request) checkEncoderSettings() error {
+	v := r.Video
+	for _, name := range []string{"target_ssim", "target_vmaf", "target_xpsnr", "tune", "level", "film_grain"} {
+		if v.Encoder == Hardware && r.Options.has(name) {
+			return &OptionError{Field: "options." + name, Reason: "needs a software encoder; omit it or options.encoder"}
+		}
+	}
+	limited, lossless := v.MaxBitrate != 0 || v.Level != "", v.Codec.Name == X264.Name && r.Options.CRF != nil && v.CRF == 0
+	switch {
+	case v.PerScene && !r.SearchesCRF():
+		return &OptionError{Field: "options.per_scene", Reason: "needs a target; add target_ssim, target_vmaf or target_xpsnr"}
+	case v.MaxBitrate != 0 && v.MaxBitrate < v.Bitrate:
+		return &OptionError{Field: "options.max_bitrate", Reason: "must be at least the video_bitrate"}
+	case limited && lossless && v.Encoder != Hardware:
+		return &OptionError{Field: "options.crf", Reason: "must be 1 or more with a level or a highest bit rate, because 0 is lossless"}
+	case limited && v.Codec.Name == SVTAV1.Name && r.HasTargetRate() && v.Encoder != Hardware:
+		return &OptionError{Field: "options.video_codec",
+			Reason: "SVT-AV1 keeps a level or a max_bitrate only with a constant quality; omit them, or video_bitrate and size_mb"}
 	}
 	return nil
 }
@@ -177,8 +219,17 @@ func (r Request) FieldAbove(level int) (field string, needs int) {
 	if level < 10 && r.BurnSubtitles == BurnFile {
 		return "options.burn_subtitles", 10
 	}
-	if level < 10 && r.MustCopyAudio() {
+	_, numbered := ParseNumber(r.Video.Preset)
+	switch {
+	case level >= 10:
+	case r.Options.AudioCodec != "" && (r.Format.Name != "m4a" || r.audioCodec != AAC.ID && r.audioCodec != ALAC.ID):
 		return "options.audio_codec", 10
+	case r.MustCopyVideo():
+		return "options.video_codec", 10
+	case numbered:
+		return "options.preset", 10
+	case r.Options.Encoder != "" && r.Video.Codec.ID == AnyAV1, r.UsesHardware() && r.Video.BitDepth == 10:
+		return "options.encoder", 10
 	}
 	return "", 0
 }
@@ -188,14 +239,26 @@ func (r Request) Encoders() []string {
 	if r.Format.Kind != media.Video {
 		return []string{r.Audio.Codec.Encoder}
 	}
-	names := []string{r.Video.Codec.Name, r.Audio.Codec.Encoder}
-	if r.Video.Encoder == Hardware {
-		names[0] = ffmpeg.AnyHardware(r.Video.Codec.ID)
+	names := []string{r.VideoEncoder(), r.Audio.Codec.Encoder}
+	if r.MustCopyVideo() {
+		names = names[1:]
 	}
+	for _, track := range r.AudioTracks {
+		names = append(names, track.Settings.Codec.Encoder)
+	}
+	names = append(names, r.Video.Metric.Needs()...)
 	if r.BurnSubtitles != "" {
 		names = append(names, ffmpeg.Libass)
 	}
 	return names
+}
+
+// VideoEncoder returns the name of the video encoder, or that for any hardware encoder of its codec.
+func (r Request) VideoEncoder() string {
+	if r.UsesHardware() {
+		return ffmpeg.AnyHardware(r.Video.Codec.ID)
+	}
+	return r.Video.Codec.Name
 }
 
 // CostClass returns the key under which the mesh learns what conversions cost: the encoder and the
@@ -207,6 +270,8 @@ func (r Request) CostClass() string {
 		return class + " loudness"
 	case r.HasTargetRate() && r.Video.Encoder != Hardware:
 		return class + " passes"
+	case r.Video.PerScene:
+		return class + " scenes"
 	}
 	return class
 }

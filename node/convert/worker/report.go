@@ -26,7 +26,11 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		measured.SSIM = made.report.SSIM
 	}
 	if t.task.Kind.Completes() {
-		made.report.Notes = append(made.report.Notes, t.asked.TargetNotes(measured)...)
+		made.report.Notes = append(made.report.Notes, w.qualityNotes(t, measured)...)
+	}
+	var scenes []state.Scene
+	for _, s := range made.report.Scenes {
+		scenes = append(scenes, state.Scene(s))
 	}
 	if t.lent { // the mesh learns no costs from what a helper claims
 		made.units = 0
@@ -45,6 +49,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Measured: state.Measurement(measured),
 		Faulty:   w.faultyNodes(t),
 		Verdict:  made.verdict,
+		Scenes:   scenes,
 
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})

@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
+	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 )
@@ -47,13 +48,40 @@ func (w *Worker) findings(t *taskRun) findings {
 	return f
 }
 
+// total adds up the finished segments.
+func (f findings) total() plan.Measurement {
+	var parts []plan.Measurement
+	for _, k := range f.segments {
+		parts = append(parts, plan.Measurement(k.Measured))
+	}
+	return plan.Total(parts)
+}
+
+// qualityNotes returns the notes about a finished result that misses its target.
+func (w *Worker) qualityNotes(t *taskRun, result plan.Measurement) []note.Note {
+	var scenes []plan.Scene
+	for _, k := range w.finished(t, state.Segment) {
+		for _, s := range k.Scenes {
+			scenes = append(scenes, plan.Scene(s))
+		}
+	}
+	if t.task.Kind == state.Assembly && scenes != nil {
+		return t.asked.SceneNotes(scenes)
+	}
+	return t.asked.TargetNotes(result)
+}
+
 // chooseCRF sets the CRF of a segment or a whole conversion from the earlier stages. It runs once the task
 // has its slot, so that it knows as many finished segments as possible.
 func (w *Worker) chooseCRF(ctx context.Context, t *taskRun) error {
 	switch {
 	case t.task.Stage == 0 || t.task.Kind.Measures():
 	case t.asked.SearchesCRF():
-		crf, _ := t.asked.NextCRF(w.findings(t).Rounds)
+		f := w.findings(t)
+		crf, _ := t.asked.NextCRF(f.Rounds)
+		if so := f.total(); t.asked.Video.PerScene && so.Frames > 0 { // where the search for each scene starts
+			crf = so.CRF
+		}
 		t.plan = t.asked.With(t.asked.AtCRF(crf))
 	case t.task.Measured.CRF != 0: // from a refit or an earlier attempt
 		t.plan = t.asked.With(t.asked.AtCRF(t.task.Measured.CRF))
@@ -70,8 +98,6 @@ func (w *Worker) firstPass(ctx context.Context, t *taskRun) (taskOutput, error) 
 	t.plan = t.asked.With(t.asked.FirstPass())
 	return w.segment(ctx, t)
 }
-
-var errUnscored = &ffmpeg.Error{Kind: ffmpeg.Unexpected, Msg: "The SSIM of a sample cannot be measured. Use crf instead of target_ssim."}
 
 // sample encodes a sample at the CRF that the earlier rounds suggest. It does nothing if they were close enough.
 func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
@@ -91,8 +117,8 @@ func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
 		t.plan = t.asked.With(t.asked.AtCRF(crf))
 	}
 	made, err := w.encodeSample(ctx, t)
-	if err == nil && t.asked.SearchesCRF() && made.report.Frames > 0 && made.report.SSIM == 0 {
-		err = errUnscored
+	if err == nil && t.asked.SearchesCRF() && made.report.Frames > 0 && made.report.SSIM+made.report.Score == 0 {
+		err = encode.UnscoredError(t.asked.Video.Metric)
 	}
 	if made.report.Frames == 0 { // it fell into a gap of the video
 		made.report.Notes = nil
@@ -147,11 +173,7 @@ func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement 
 	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
 		return plan.Measurement{}
 	case t.task.Kind == state.Assembly:
-		var parts []plan.Measurement
-		for _, k := range w.findings(t).segments {
-			parts = append(parts, plan.Measurement(k.Measured))
-		}
-		return plan.Total(parts)
+		return w.findings(t).total()
 	case t.job.Estimate:
 		return report.Typical(t.plan.Request)
 	}

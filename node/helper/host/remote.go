@@ -112,7 +112,7 @@ func maxBytes(p plan.Plan) int64 {
 		most = 2*p.Input.Size + maxVideoBytes(p, p.Units())
 	}
 	for _, sound := range p.Tracks.Sounds() {
-		most += int64(p.Duration() * float64(sampleBytes*max(rate, sound.SampleRate)*max(2, sound.Channels, p.Audio.Channels)))
+		most += int64(p.Duration() * float64(sampleBytes*max(rate, sound.SampleRate)*max(2, sound.Channels, p.Audio.For(sound).Channels)))
 	}
 	return most
 }

@@ -13,6 +13,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
+	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -122,6 +123,8 @@ type Result struct {
 	SSIM     float64       `json:"ssim,omitempty"`
 	Scoring  time.Duration `json:"scoring,omitempty"`
 	KeyBytes int64         `json:"key_bytes,omitempty"`
+	Score    float64       `json:"score,omitempty"`
+	Scenes   []plan.Scene  `json:"scenes,omitempty"`
 }
 
 // A Failure is an [ffmpeg.Error].
@@ -134,7 +137,7 @@ type Failure struct {
 
 // ResultOf returns what is sent of a report.
 func ResultOf(r encode.Report) Result {
-	return Result{Run: r.Result, Notes: r.Notes, SSIM: r.SSIM, Scoring: r.Scoring, KeyBytes: r.KeyBytes}
+	return Result{Run: r.Result, Notes: r.Notes, SSIM: r.SSIM, Scoring: r.Scoring, KeyBytes: r.KeyBytes, Score: r.Score, Scenes: r.Scenes}
 }
 
 // Report returns the result with every number within its range, and only text that is safe to store and show.
@@ -144,6 +147,12 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 	report.Result = ffmpeg.Result{
 		OutTime: within(r.Run.OutTime, longest.Seconds()), Frames: within(r.Run.Frames, mostFrames), Bytes: within(r.Run.Bytes, maxBytes),
 		Wall: within(r.Run.Wall, longest), CPU: within(r.Run.CPU, longest), PeakRSS: within(r.Run.PeakRSS, mostMemory), Log: ffmpeg.LogText(r.Run.Log),
+	}
+	report.Score = within(r.Score, ffmpeg.MaxScore)
+	for _, s := range r.Scenes {
+		const worstCRF = 63
+		report.Scenes = append(report.Scenes, plan.Scene{Start: within(s.Start, longest.Seconds()), Frames: within(s.Frames, mostFrames),
+			CRF: within(s.CRF, worstCRF), Bytes: within(s.Bytes, maxBytes), Score: within(s.Score, ffmpeg.MaxScore)})
 	}
 	for _, foreign := range r.Notes[:min(len(r.Notes), mostNotes)] {
 		n, ok := note.Rebuild(foreign)

@@ -95,9 +95,10 @@ function factsOf(job) {
     const reduction = reductionText(job);
     if (reduction) facts.push(reduction);
     if (job.expected) facts.push(t('jobs.expected', { size: bytes(job.expected.size_bytes), span: span(job.expected.duration_seconds) }));
-    const { crf, ssim } = job.expected ?? job;
+    const { crf, ssim, score } = job.expected ?? job;
     if (crf) facts.push(`CRF ${decimal(crf, 1)}`);
     if (ssim) facts.push(`SSIM ${decimal(ssim, 4)}`);
+    else if (score) facts.push(`${job.metric?.toUpperCase()} ${decimal(score, 2)}`);
   }
   if ((job.attempt ?? 0) > 1) facts.push(tn('jobs.attempts', job.attempt ?? 0));
   minute.value; // redraw every minute

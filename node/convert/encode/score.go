@@ -1,13 +1,14 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 
 	"malla/node/convert/note"
+	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -30,20 +31,29 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	scored, stderr, err := e.runner.Run(ctx, m, s.progress)
 	report.Scoring += scored.Wall
 	report.CPU += scored.CPU
-	report.SSIM = parseSSIM(stderr)
-	if err != nil || report.SSIM == 0 {
-		e.runner.Logger().InfoContext(ctx, "cannot measure the SSIM", "err", err, "log", scored.Log)
-		report.SSIM, report.Notes = 0, append(report.Notes, note.SSIMUnknown.With())
+	metric := a.plan.Video.Metric
+	score, unknown := &report.Score, note.ScoreUnknown.With(metric.Label())
+	if metric == ffmpeg.SSIM {
+		score, unknown = &report.SSIM, note.SSIMUnknown.With()
+	}
+	if *score = metric.Score(stderr); err != nil || *score == 0 {
+		e.runner.Logger().InfoContext(ctx, "cannot measure the quality", "metric", metric, "err", err, "log", scored.Log)
+		*score, report.Notes = 0, append(report.Notes, unknown)
 	}
 	if st, err := os.Stat(key); err == nil {
 		report.KeyBytes = st.Size()
 	}
 }
 
+// UnscoredError returns the error for a search that cannot go on without a score.
+func UnscoredError(m ffmpeg.Metric) error {
+	return &ffmpeg.Error{Kind: ffmpeg.Unexpected, Msg: "The " + m.Label() + " of a sample cannot be measured. Use crf instead of a target quality."}
+}
+
 // encoderOnlyFlags lists the options that do not suit raw video in a pipe. FFmpeg ignores the private
 // options of other encoders.
 var encoderOnlyFlags = []string{"-progress", "-fs", "-tag:v:0", "-profile:v", "-pass", "-passlogfile", "-video_track_timescale", ffmpeg.MovieScaleFlag,
-	"-flags:v:0", "-c:v:0"}
+	"-flags:v:0", "-c:v:0", levelFlag}
 
 // referenceArgs turns the arguments of an encode, which end with its muxer and file, into those that
 // write the same frames unencoded to stdout.
@@ -62,25 +72,28 @@ func referenceArgs(encode []string) (args []string) {
 // scoreArgs returns the arguments that compare the output with raw frames from stdin, and copy its first
 // frame to key. Frames are paired by number, because containers round their times.
 func scoreArgs(a attempt, c media.Container, key string) []string {
-	const plain = "settb=1/25,setpts=N,setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
+	v, rate, times := a.plan.Video, "25", ""
+	if v.Metric == ffmpeg.XPSNR { // it judges motion by the frame rate, which setpts may hide
+		rate = strconv.Itoa(max(1, int(cmp.Or(v.Out.FPS, 25)+0.5)))
+		times = ",fps=" + rate
+	}
+	plain := "settb=1/" + rate + ",setpts=N" + times + ",setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
 	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
 		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
 	},
-		ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)), []string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
+		withoutGrainArgs(v), ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)), []string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
 			"-protocol_whitelist", "pipe", "-format_whitelist", string(ffmpeg.NUT), "-codec_whitelist", "rawvideo", "-f", string(ffmpeg.NUT), "-i", "pipe:0",
-			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];[made][source]ssim=shortest=1[scored]",
-			"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-",
+			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];" + v.Metric.Filter("[made]", "[source]", a.Threads) + "[scored]",
+			"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/" + rate, "-f", "null", "-",
 			"-map", "0:V:0", "-c", "copy", "-frames:v", "1", "-f", "data", "file:" + key})
 }
 
-var ssimLine = regexp.MustCompile(`(?m)^\[Parsed_ssim_\d+ @ \w+\] \[info\] SSIM .* All:(0\.\d+|1\.0+) `)
-
-// parseSSIM returns the mean over all planes and frames from FFmpeg's log, or 0.
-func parseSSIM(stderr string) (ssim float64) {
-	for _, m := range ssimLine.FindAllStringSubmatch(stderr, -1) {
-		ssim, _ = strconv.ParseFloat(m[1], 64)
+// withoutGrainArgs returns the input options that decode a result without its synthetic grain, which no metric can match.
+func withoutGrainArgs(v plan.Video) []string {
+	if v.FilmGrain == 0 {
+		return nil
 	}
-	return ssim
+	return []string{"-export_side_data", "film_grain"}
 }
 
 // whileScoring returns the progress functions of an encode and of its scoring, which must show progress
@@ -114,7 +127,7 @@ func (p *passes) score(ctx context.Context, a attempt) {
 	p.encoder.score(ctx, a, scoring{m, a.plan.Format.Container, p.scoring}, &p.report)
 }
 
-// scores reports whether the SSIM of the video is measured.
+// scores reports whether the quality of the video is measured.
 func (a attempt) scores() bool {
 	return (a.Score || a.plan.SearchesCRF()) && !a.skipVideo && a.plan.EncodesVideo() && !a.plan.UsesHardware()
 }

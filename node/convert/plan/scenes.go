@@ -1,0 +1,210 @@
+package plan
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// With per_scene, the task of a segment finds the scene changes in it, and encodes each scene at its own CRF. So a
+// film can have any number of scenes, and its input is fetched only once.
+
+// A Scene is a part of a video that was encoded at its own CRF.
+type Scene struct {
+	Start  float64 `json:"start"` // seconds of the output
+	Frames int64   `json:"frames"`
+	CRF    float64 `json:"crf"`
+	Bytes  int64   `json:"bytes"`
+	Score  float64 `json:"score"` // in the metric of the target
+}
+
+// sceneSegmentSeconds is the length below which segments would cut too many scenes apart.
+const sceneSegmentSeconds = 5
+
+// minSceneSeconds keeps flashes and quick cuts together. Each scene costs a keyframe, and several starts of FFmpeg.
+const minSceneSeconds = 0.9
+
+// Scenes cuts a segment at the frames at which its picture changes. They are in order. A long scene is also cut where
+// it needs a keyframe anyway. It is pure.
+func (p Plan) Scenes(x media.Index, part media.Segment, changes []int) (scenes []media.Segment) {
+	s := splitter{index: x, plan: p}
+	from := part.From
+	cut := func(at int) {
+		if s.mayEnd(from, at, part.To) && SecondsOf(x, media.Segment{From: from, To: at}) >= minSceneSeconds &&
+			SecondsOf(x, media.Segment{From: at, To: part.To}) >= minSceneSeconds {
+			scenes, from = append(scenes, media.Segment{From: from, To: at}), at
+		}
+	}
+	const shortest = 200 // frames of a piece of a long scene
+	interval := max(1, int(float64(p.Video.KeyInterval())/p.Video.framesPerInput()))
+	interval *= (shortest + interval - 1) / interval
+	for _, change := range append(slices.Clip(changes), part.To) {
+		for at := from + interval; at+interval/4 < min(change, part.To); at += interval {
+			cut(at)
+		}
+		cut(change)
+	}
+	return append(scenes, media.Segment{From: from, To: part.To})
+}
+
+// SceneStart returns the second of the output at which a part begins.
+func (p Plan) SceneStart(x media.Index, part media.Segment) float64 {
+	t := p.Timeline(x)
+	return ffmpeg.Micro(float64(x.Micros(part.From)-x.Micros(t.From)) / 1e6)
+}
+
+// A SceneSearch finds the CRFs of the scenes of a segment, one after the other. Fast encodes predict each CRF, so
+// that most scenes are encoded only once with the real settings. Its methods are pure.
+type SceneSearch struct {
+	plan    Plan
+	halving float64 // how much higher a CRF usually doubles the distortion
+	probes  curve   // of the current scene
+	finals  curve
+
+	crfs, gains []float64 // of earlier scenes; a gain is the fidelity that the real settings add to that of a probe
+}
+
+// NewSceneSearch returns a search that starts at the CRF of the plan. Its first guesses were measured on real footage.
+func (p Plan) NewSceneSearch() *SceneSearch {
+	gain, halving := 0.25, 2*p.Video.crfScale().halving
+	if p.Video.Codec.Name == spec.X264.Name || p.Video.Codec.Name == spec.X265.Name {
+		gain, halving = 0.55, 7.5
+	}
+	return &SceneSearch{plan: p, halving: halving, crfs: []float64{p.Video.CRF}, gains: []float64{gain, gain}}
+}
+
+// ProbedPart returns the frames of a scene that its fast encodes use: a second, from the keyframe before its middle.
+func (p Plan) ProbedPart(x media.Index, scene media.Segment) media.Segment {
+	const fewest, most = 12, 24
+	frames := min(max((scene.To-scene.From)/4, fewest), most)
+	key, _ := x.KeyAt((scene.From + scene.To) / 2)
+	from := max(scene.From, key.Picture)
+	if from+frames > scene.To || !(splitter{index: x, plan: p}).longEnough(from, from+frames) {
+		return scene
+	}
+	return media.Segment{From: from, To: from + frames}
+}
+
+// OneCRF returns the conversion of a single scene.
+func (p Plan) OneCRF(crf float64) spec.Request {
+	r := p.AtCRF(crf)
+	r.Video.PerScene = false
+	return r
+}
+
+// probesScenes reports whether a faster preset saves enough time.
+func (p Plan) probesScenes() bool { return p.Video.Speed() > slices.Index(spec.Presets, "veryfast") }
+
+// probe returns the fast conversion of a scene.
+func (p Plan) probe(crf float64) spec.Request {
+	r := p.OneCRF(crf)
+	if p.probesScenes() {
+		r.Video.Preset, r.Video.KeepsTree = "ultrafast", true
+	}
+	return r
+}
+
+// Limits of the search for one scene.
+const (
+	maxProbes, maxFinals = 2, 3
+	safety               = 0.17 // fidelity above the target to aim at, because a miss costs another encode
+	farOff               = 0.45 // fidelity beyond which a probe predicts badly
+)
+
+// Next returns the next encode of the current scene. final means that it has the real settings. ok is false if the best of those will do.
+func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
+	v := s.plan.Video
+	scale, target := v.sceneScale(), v.fidelity(v.Target)
+	usual := s.halving
+	probes := s.plan.probesScenes()
+	switch {
+	case s.probes == nil && s.finals == nil:
+		return s.plan.probe(scale.nearest(mean(s.crfs))), !probes, true
+	case s.finals == nil:
+		aim := target + safety - mean(s.gains)
+		crf, _ := s.probes.solve(aim, usual)
+		crf, last := scale.nearest(crf), s.probes[len(s.probes)-1]
+		if len(s.probes) < maxProbes && math.Abs(last.log-aim) > farOff && crf != last.crf {
+			return s.plan.probe(crf), false, true
+		}
+		return s.plan.OneCRF(crf), true, true
+	}
+	if s.probes != nil {
+		_, usual = s.probes.solve(target, usual)
+	}
+	last, reached := s.finals[len(s.finals)-1], slices.ContainsFunc(s.finals, func(p point) bool { return p.log >= target })
+	crf, _ := s.finals.solve(target+safety/2*float64(len(s.finals)), usual)
+	if crf = scale.nearest(crf); !reached {
+		crf = min(crf, scale.nearest(last.crf-scale.step))
+	}
+	wasteful := len(s.finals) == 1 && last.log > target+farOff && (!probes || last.log > target+2*farOff)
+	return s.plan.OneCRF(crf), true, (!reached || wasteful) && len(s.finals) < maxFinals && crf != last.crf
+}
+
+// Add records the score of the encode from [SceneSearch.Next]. It reports whether that is the best final one so far:
+// the smallest that reaches the target, or else the closest.
+func (s *SceneSearch) Add(crf, score float64, final bool) (best bool) {
+	v := s.plan.Video
+	now, target := point{crf, v.fidelity(score)}, v.fidelity(v.Target)
+	if !final {
+		s.probes = append(s.probes, now)
+		return false
+	}
+	best = !slices.ContainsFunc(s.finals, func(p point) bool {
+		return p.log >= target && (now.log < target || p.crf > crf) || now.log < target && p.log >= now.log
+	})
+	s.finals = append(s.finals, now)
+	return best
+}
+
+// Finish ends the current scene, which got a CRF.
+func (s *SceneSearch) Finish(crf float64) {
+	if n := len(s.probes); n > 0 {
+		probe, final := s.probes[n-1], s.finals[0]
+		_, halving := s.probes.solve(probe.log, s.halving)
+		s.gains = append(s.gains, min(max(final.log-probe.log+(final.crf-probe.crf)/halving, -1), 1))
+	}
+	s.crfs, s.probes, s.finals = append(s.crfs, crf), nil, nil
+}
+
+// sceneScale returns the CRFs that scenes may have.
+func (v Video) sceneScale() crfScale {
+	scale := v.crfScale()
+	if v.Codec.Name == spec.SVTAV1.Name {
+		scale.most = 57 // above it, release 4.1 changes its sequence header
+	}
+	return scale
+}
+
+func mean(values []float64) (sum float64) {
+	for _, v := range values {
+		sum += v
+	}
+	return sum / float64(len(values))
+}
+
+// SceneNotes returns a note that names the scenes which miss the target.
+func (p Plan) SceneNotes(scenes []Scene) []note.Note {
+	const mostNamed = 10
+	var times []string
+	for _, s := range scenes {
+		if at := int(s.Start); s.Score < p.Video.Target {
+			times = append(times, fmt.Sprintf("%d:%02d:%02d", at/3600, at/60%60, at%60))
+		}
+	}
+	missed := len(times)
+	if missed == 0 {
+		return nil
+	}
+	if missed > mostNamed {
+		times = append(times[:mostNamed], "…")
+	}
+	return []note.Note{note.ScenesBelowTarget.With(strconv.Itoa(missed), strconv.Itoa(len(scenes)), strings.Join(times, ", "))}
+}

@@ -1,0 +1,127 @@
+package ffmpeg
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// HardwareSettings say how a [HardwareEncoder] encodes. They follow the documentation of FFmpeg and of the vendors.
+type HardwareSettings struct {
+	CRF                int // on the scale of the codec's software encoder
+	Bitrate            int // bits/s instead of CRF
+	MaxBitrate, Buffer int // bits/s and bits; 0: unlimited
+	Speed              int // from 0, the fastest, to 8, as the presets of x264
+	TenBit             bool
+	Lookahead          int // frames; 0: the encoder's default
+}
+
+// MediumSpeed is the Speed of the preset medium.
+const MediumSpeed = 5
+
+// A vendor has the options of one family of hardware encoders.
+type vendor struct {
+	pixFmt    string // for 8 bits; empty: a filter uploads the frames
+	speedFlag string
+	speeds    string // its value for each Speed; "-" leaves it out
+	lookahead func(codec string) []string
+
+	quality func(codec string, crf int) []string
+	rate    []string // options to add to -b:v
+
+	// capped is like quality with a ceiling, if that ignores one.
+	capped func(codec string, crf int) []string
+}
+
+// globalQuality names its stream, or it would also apply to the audio, and libopus would fail.
+const globalQuality = "-global_quality:v:0"
+
+// qualityLevel converts a crf to a scale from 1 to 51. Zero would mean that the encoder chooses.
+func qualityLevel(crf int) string { return strconv.Itoa(min(max(crf, 1), 51)) }
+
+// quantizer is like [qualityLevel] for the codec's own scale, which ends at 255 for VP9 and AV1.
+func quantizer(codec string, crf int) string {
+	if codec == "vp9" || codec == "av1" {
+		return strconv.Itoa(max(1, 4*crf))
+	}
+	return qualityLevel(crf)
+}
+
+var (
+	nvenc = &vendor{pixFmt: "yuv420p", speedFlag: "-preset", speeds: "p1 p1 p2 p3 p3 p4 p5 p6 p7", rate: []string{"-rc", "vbr"},
+		lookahead: func(string) []string { return []string{"-rc-lookahead"} },
+		quality:   func(_ string, crf int) []string { return []string{"-rc", "vbr", "-cq", qualityLevel(crf), "-b:v", "0"} }}
+
+	qsv = &vendor{pixFmt: "nv12", speedFlag: "-preset", speeds: "veryfast veryfast veryfast faster fast medium slow slower veryslow",
+		lookahead: func(codec string) []string {
+			return map[string][]string{"h264": {"-look_ahead", "1", "-look_ahead_depth"}, "hevc": extendedLookahead, "av1": extendedLookahead}[codec]
+		},
+		quality: qsvQuality, capped: qsvQuality}
+	extendedLookahead = []string{"-extbrc", "1", "-look_ahead_depth"}
+
+	vaapi = &vendor{speedFlag: "-compression_level:v:0", speeds: "7 7 7 6 5 - 3 2 1", rate: []string{"-rc_mode", "VBR"},
+		quality: func(codec string, crf int) []string {
+			return []string{"-rc_mode", "CQP", globalQuality, quantizer(codec, crf)}
+		},
+		capped: func(codec string, crf int) []string {
+			return []string{"-rc_mode", "QVBR", globalQuality, quantizer(codec, crf)}
+		}}
+
+	amf = &vendor{pixFmt: "yuv420p", speedFlag: "-quality:v:0", speeds: "speed speed speed speed balanced balanced quality quality quality",
+		rate: []string{"-rc", "vbr_peak"},
+		quality: func(codec string, crf int) []string {
+			return []string{"-rc", "cqp", "-qp_i", quantizer(codec, crf), "-qp_p", quantizer(codec, crf)}
+		},
+		capped: func(string, int) []string { return []string{"-rc", "vbr_peak"} }}
+
+	videoToolbox = &vendor{pixFmt: "yuv420p", speedFlag: "-prio_speed", speeds: "1 1 1 1 - - - - -",
+		quality: func(_ string, crf int) []string { // Apple's scale ends at 100, and higher is better
+			return []string{"-q:v:0", strconv.Itoa(max(1, 100-int(math.Round(float64(crf)*100/51))))}
+		}}
+)
+
+func qsvQuality(_ string, crf int) []string { return []string{globalQuality, qualityLevel(crf)} }
+
+// Args returns the arguments that filter and encode the video.
+func (h HardwareEncoder) Args(filter string, s HardwareSettings) []string {
+	v := h.vendor
+	if v == nil {
+		return nil
+	}
+	pixels, uploaded := v.pixFmt, "nv12"
+	if s.TenBit {
+		pixels, uploaded = "p010le", "p010le"
+	}
+	args := []string{"-filter:v:0", filter, "-pix_fmt:v:0", pixels}
+	if v.pixFmt == "" {
+		args = []string{"-filter:v:0", filter + ",format=" + uploaded + ",hwupload"}
+	}
+	args = append(append(args, "-c:v:0", h.Name), h.rateArgs(s)...)
+	if speed := strings.Fields(v.speeds)[s.Speed]; speed != "-" {
+		args = append(args, v.speedFlag, speed)
+	}
+	if s.TenBit && h.Codec == "hevc" {
+		args = append(args, "-profile:v:0", "main10")
+	}
+	if s.Lookahead != 0 && v.lookahead != nil && v.lookahead(h.Codec) != nil {
+		args = append(append(args, v.lookahead(h.Codec)...), strconv.Itoa(s.Lookahead))
+	}
+	return args
+}
+
+func (h HardwareEncoder) rateArgs(s HardwareSettings) (args []string) {
+	kilobits := func(bits int) string { return Number(float64(bits)/1000) + "k" }
+	switch v := h.vendor; {
+	case s.Bitrate != 0:
+		args = slices.Concat(v.rate, []string{"-b:v", kilobits(s.Bitrate)})
+	case s.MaxBitrate != 0 && v.capped != nil: // these modes need a mean below the ceiling
+		args = append(v.capped(h.Codec, s.CRF), "-b:v", kilobits(s.MaxBitrate*3/4))
+	default:
+		args = v.quality(h.Codec, s.CRF)
+	}
+	if s.MaxBitrate != 0 {
+		args = append(args, "-maxrate:v:0", kilobits(s.MaxBitrate), "-bufsize:v:0", kilobits(s.Buffer))
+	}
+	return args
+}
