@@ -86,7 +86,9 @@ func (c ConvertCmd) split(isFormat func(string) bool) (files []string, format st
 }
 
 // Run starts the conversions and, with --wait, waits for them.
-func (c ConvertCmd) Run(env *Env) error {
+func (c ConvertCmd) Run(env *Env) (err error) {
+	defer spellAsFlags(&err, c.Flags)
+	c.Purpose = purposeFromPreset(c.Flags, c.known, c.Purpose)
 	s, denied := c.signedIn(env)
 	files, format, err := c.split(func(word string) bool { return denied == nil && s.hasFormat(env.ctx, word) })
 	if err != nil {

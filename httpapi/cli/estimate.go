@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"malla/httpapi/api"
@@ -18,10 +20,21 @@ func checkEstimates(ctx context.Context, s *session, ask api.ConvertRequest) err
 }
 
 // qualityText returns a text such as "SSIM 0.9812 at CRF 24.5", with the parts that are known.
-func qualityText(ssim, crf float64) string {
+func qualityText(j api.Job) string {
+	ssim, score, crf := j.SSIM, j.Score, j.CRF
+	if e := j.Expected; e != nil {
+		ssim, score, crf = e.SSIM, e.Score, e.CRF
+	}
 	var words []string
 	if ssim != 0 {
 		words = append(words, fmt.Sprintf("SSIM %.4f", ssim))
+	} else if score != 0 {
+		words = append(words, fmt.Sprintf("%s %.2f", strings.ToUpper(j.Metric), score))
+	}
+	if len(j.Scenes) > 1 {
+		byCRF := func(a, b api.Scene) int { return cmp.Compare(a.CRF, b.CRF) }
+		least, most := slices.MinFunc(j.Scenes, byCRF).CRF, slices.MaxFunc(j.Scenes, byCRF).CRF
+		words, crf = append(words, fmt.Sprintf("CRF %.3g to %.3g in %d scenes", least, most, len(j.Scenes))), 0
 	}
 	if crf != 0 {
 		words = append(words, fmt.Sprintf("CRF %.3g", crf))
@@ -37,7 +50,7 @@ func estimateText(j api.Job) string {
 	}
 	text := fmt.Sprintf("about %s (%.0f%% of %s) in %s", size(e.Size), 100*float64(e.Size)/float64(max(1, j.InputSize)), size(j.InputSize),
 		formatDuration(max(1, e.Seconds)))
-	if quality := qualityText(e.SSIM, e.CRF); quality != "" {
+	if quality := qualityText(j); quality != "" {
 		text += ", " + quality
 	}
 	return text

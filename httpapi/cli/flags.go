@@ -17,7 +17,7 @@ import (
 const fieldPrefix = "Option_"
 
 // optionFlags returns a flag for each conversion option. The flags accept any text; the mesh
-// validates it.
+// validates it. That of a list can be repeated.
 func optionFlags(known api.Conversions) kong.Plugins {
 	var fields []reflect.StructField
 	for _, o := range known.Options {
@@ -25,8 +25,15 @@ func optionFlags(known api.Conversions) kong.Plugins {
 		if o.Type == "integer" {
 			placeholder = "N"
 		}
-		tag := fmt.Sprintf("name:%q placeholder:%q help:%q type:%q", strings.ReplaceAll(o.Name, "_", "-"), placeholder, optionHelp(o, known.Formats), o.Type)
-		fields = append(fields, reflect.StructField{Name: fieldPrefix + o.Name, Type: reflect.TypeFor[string](), Tag: reflect.StructTag(tag)})
+		kind, help := reflect.TypeFor[string](), optionHelp(o, known.Formats)
+		switch o.Type {
+		case "list":
+			kind, placeholder, help = reflect.TypeFor[[]string](), "TRACK", help+" Can be repeated."
+		case "switch":
+			kind = reflect.TypeFor[*bool]()
+		}
+		tag := fmt.Sprintf(`name:%q placeholder:%q help:%q type:%q sep:"none"`, strings.ReplaceAll(o.Name, "_", "-"), placeholder, help, o.Type)
+		fields = append(fields, reflect.StructField{Name: fieldPrefix + o.Name, Type: kind, Tag: reflect.StructTag(tag)})
 	}
 	return kong.Plugins{reflect.New(reflect.StructOf(fields)).Interface()}
 }
@@ -59,6 +66,9 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 	if o.Hint != "" {
 		text = append(text, o.Hint+".")
 	}
+	if o.Type == "switch" || o.Type == "list" {
+		values, o.Example = nil, ""
+	}
 	if len(values) > 0 {
 		text = append(text, "Takes "+joinWords(values, "or")+".")
 	} else if o.Example != "" {
@@ -81,6 +91,34 @@ func joinWords(words []string, last string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " " + last + " " + words[len(words)-1]
 }
 
+// flagText returns the value of an option's flag, or "" if it is not set.
+func flagText(value any) string {
+	switch value := value.(type) {
+	case []string:
+		return strings.Join(value, ";")
+	case *bool:
+		if value != nil {
+			return strconv.FormatBool(*value)
+		}
+	case string:
+		return value
+	}
+	return ""
+}
+
+// purposeFromPreset makes --preset phone mean --purpose phone. The option preset is the speed of the encoder.
+func purposeFromPreset(flags kong.Plugins, known api.Conversions, purpose string) string {
+	for _, own := range flags {
+		preset := reflect.ValueOf(own).Elem().FieldByName(fieldPrefix + "preset")
+		named := func(p api.Purpose) bool { return strings.EqualFold(p.Name, preset.String()) }
+		if purpose == "" && preset.IsValid() && slices.ContainsFunc(known.Purposes, named) {
+			purpose = preset.String()
+			preset.SetString("")
+		}
+	}
+	return purpose
+}
+
 // conversionOptions returns the given conversion options as a JSON object.
 func conversionOptions(own kong.Plugins, others map[string]string) (json.RawMessage, error) {
 	given := map[string]string{}
@@ -88,7 +126,7 @@ func conversionOptions(own kong.Plugins, others map[string]string) (json.RawMess
 		fields := reflect.ValueOf(flags).Elem()
 		for i := range fields.NumField() {
 			field := fields.Type().Field(i)
-			value := fields.Field(i).String()
+			value := flagText(fields.Field(i).Interface())
 			if value == "" {
 				continue
 			}

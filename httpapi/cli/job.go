@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"text/tabwriter"
 
@@ -131,6 +132,15 @@ func printJob(w io.Writer, j api.Job, tasks []api.Task) error {
 	for _, k := range tasks {
 		rows = append(rows, taskRow(k))
 	}
+	if err := table(w, rows); err != nil || len(j.Scenes) == 0 || !j.Ended() {
+		return err
+	}
+	fmt.Fprintln(w)
+	rows = [][]string{{"SCENE", "START", "FRAMES", "CRF", "SIZE", strings.ToUpper(j.Metric)}}
+	for i, s := range j.Scenes {
+		start := fmt.Sprintf("%d:%05.2f", int(s.Start)/60, math.Mod(s.Start, 60))
+		rows = append(rows, []string{fmt.Sprint(i + 1), start, fmt.Sprint(s.Frames), fmt.Sprint(s.CRF), size(s.Size), fmt.Sprintf("%.4g", s.Score)})
+	}
 	return table(w, rows)
 }
 
@@ -163,7 +173,9 @@ func jobFacts(j api.Job) [][]string {
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))
 	}
-	add("Quality", qualityText(j.SSIM, j.CRF))
+	if j.Expected == nil {
+		add("Quality", qualityText(j))
+	}
 	add("Estimate", estimateText(j))
 	add("Output", j.OutputFile)
 	return facts
@@ -183,6 +195,12 @@ func taskRow(k api.Task) []string {
 	var remarks []string
 	if k.Speed > 0 {
 		remarks = append(remarks, fmt.Sprintf("%.1fx", k.Speed))
+	}
+	if k.CRF != 0 {
+		remarks = append(remarks, fmt.Sprintf("CRF %.3g", k.CRF), size(k.Size))
+	}
+	if k.Score != 0 {
+		remarks = append(remarks, fmt.Sprintf("score %.4g", k.Score))
 	}
 	for _, try := range k.Attempts {
 		remarks = append(remarks, fmt.Sprintf("attempt %d on %s %s: %s", try.Number, try.Node, try.Cause, try.Reason))

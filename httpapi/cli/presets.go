@@ -56,7 +56,8 @@ type PresetsSaveCmd struct {
 }
 
 // Run saves the preset.
-func (c PresetsSaveCmd) Run(env *Env, s *session) error {
+func (c PresetsSaveCmd) Run(env *Env, s *session) (err error) {
+	defer spellAsFlags(&err, c.Flags)
 	if c.Format == "" && c.BasedOn == "" {
 		return Usage("the format is missing: add one, such as mp3, or --based-on")
 	}

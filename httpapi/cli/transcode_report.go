@@ -134,7 +134,7 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	}
 	r.erase()
 	fmt.Fprintln(r.env.Stdout, sanitize(pair.to))
-	if quality := qualityText(job.SSIM, job.CRF); quality != "" {
+	if quality := qualityText(*job); quality != "" {
 		r.printNotice("  Quality: " + quality)
 	}
 	file := ""
