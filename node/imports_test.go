@@ -137,7 +137,7 @@ var mayImport = map[string][]string{
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
 
 	// Convert-only nodes, and the side of their hosts. A helper needs state only for IDs and levels.
-	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/spec", "node/ffmpeg", "node/media",
+	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "cluster/state", "cluster/transport"},
 	"node/helper": {"node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media", "node/sparse",
 		"blobs", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},

@@ -41,6 +41,7 @@ func TestContentKeepsAllOfAProbe(t *testing.T) {
 	info.Measured = false // only of interest to whoever probes
 	info.Streams[0].Type, info.Streams[0].Cover = "video", true
 	info.Streams[1].Type, info.Streams[1].Cover = "audio", false
+	info.Streams[0].Variant, info.Streams[1].Variant = 0, 0 // only plans have one
 	info.Streams[0].Width = 120
 	info.Streams[0].Samples, info.Streams[1].PixFmt = "", "" // a picture has none of the one, a sound none of the other
 	blob := blobs.Blob{Ref: blobs.RefOf([]byte("x")), Size: info.Size}

@@ -128,7 +128,7 @@ func everyCall(t *testing.T) map[string][]string {
 	}
 	for _, name := range ffmpegtest.HardwareNames {
 		h := ffmpegtest.Hardware(t, name)
-		format, codec := "mp4", map[string]string{"h264": spec.X264.Name, "hevc": spec.X265.Name}[h.Codec]
+		format, codec := "mp4", map[string]string{"h264": spec.X264.Name, "hevc": spec.X265.Name, "av1": spec.AnyAV1}[h.Codec]
 		if codec == "" {
 			format, codec = "webm", spec.VP9.Name
 		}

@@ -261,7 +261,7 @@ func TestVideoCopyKeepsEveryFrame(t *testing.T) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 			pixels := func(path string) []byte {
-				return mediatest.Read(t, ffmpegtest.Make(t, "raw", "-i", path, "-vsync", "passthrough", "-f", "rawvideo"))
+				return mediatest.Read(t, ffmpegtest.Make(t, "raw", "-i", path, ffmpeg.FPSModeFlag, "passthrough", "-f", "rawvideo"))
 			}
 			if !bytes.Equal(pixels(paths["whole"]), pixels(in)) {
 				t.Error("the pictures differ")

@@ -88,6 +88,7 @@ func WithFault(t testing.TB, text, with string) *ffmpeg.Runner {
 var HardwareNames = []string{
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi",
 	"vp9_vaapi", "h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
+	"av1_nvenc", "av1_qsv", "av1_vaapi", "av1_amf",
 }
 
 // Hardware returns a hardware encoder as if it worked on this machine. It needs no FFmpeg.
