@@ -39,7 +39,8 @@ func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
 		const scenes = "testsrc=s=160x96:d=7,gblur=sigma=3,format=yuv420p[a];testsrc2=s=160x96:d=7,noise=c0s=12:c0f=t[b];[a][b]concat"
 		lays(t, r.at("a.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "a.mkv",
 			strings.Fields("-f lavfi -i "+scenes+" -f lavfi -i sine=r=48000:d=14 -preset superfast -crf 8 -c:a ac3 -ac 6")...)))
-		job := r.transcodeJob("a.mkv", "b.mp4", "--per-scene", "--target-ssim", "0.97", "--audio", "1:codec=aac,channels=2", "--audio", "1:codec=copy")
+		job := r.transcodeJob("a.mkv", "b.mp4", "--per-scene", "--target-ssim", "0.97", "--preset", "veryslow",
+			"--audio", "1:codec=aac,channels=2", "--audio", "1:codec=copy")
 		scored := func(k api.Task) bool { return k.Kind == "segment" && k.CRF > 0 && k.Size > 0 && k.Score >= 0.97 }
 		if n := len(job.Scenes); n < 2 || job.Segments < 2 || job.Scenes[0].CRF < job.Scenes[n-1].CRF+4 || job.Metric != "ssim" || job.Score < 0.97 ||
 			!slices.ContainsFunc(job.Scenes, func(s api.Scene) bool { return s.Start == 7 }) || !slices.ContainsFunc(job.Tasks, scored) {

@@ -34,10 +34,10 @@ func (p *passes) run(ctx context.Context, a attempt) (plan.Tracks, error) {
 	a.Info.Streams = slices.Clone(a.Info.Streams)
 	best, fed := a.tracks.Sounds(), a.tracks.Sounds()
 	for i, sound := range a.tracks.Sounds() {
-		best[i] = seen.best(sound)
 		if a.tracks.Copies(sound) {
 			continue
 		}
+		best[i] = seen.best(sound)
 		fed[i] = asFed(a.plan.Audio.For(sound), best[i])
 		if at := slices.Index(a.Info.Streams, sound); at >= 0 {
 			a.Info.Streams[at] = fed[i]

@@ -67,6 +67,7 @@ type SceneSearch struct {
 	halving float64 // how much higher a CRF usually doubles the distortion
 	probes  curve   // of the current scene
 	finals  curve
+	best    point // among the finals
 
 	crfs, gains []float64 // of earlier scenes; a gain is the fidelity that the real settings add to that of a probe
 }
@@ -139,13 +140,18 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	if s.probes != nil {
 		_, usual = s.probes.solve(target, usual)
 	}
-	last, reached := s.finals[len(s.finals)-1], slices.ContainsFunc(s.finals, func(p point) bool { return p.log >= target })
 	crf, _ := s.finals.solve(target+safety/2*float64(len(s.finals)), usual)
-	if crf = scale.nearest(crf); !reached {
-		crf = min(crf, scale.nearest(last.crf-scale.step))
+	crf = scale.nearest(crf)
+	tolerated := 2 * farOff
+	if !probes && len(s.finals) == 1 { // it was only a probe
+		tolerated = farOff
 	}
-	wasteful := len(s.finals) == 1 && last.log > target+farOff && (!probes || last.log > target+2*farOff)
-	return s.plan.OneCRF(crf), true, (!reached || wasteful) && len(s.finals) < maxFinals && crf != last.crf
+	if s.best.log < target {
+		crf = min(crf, scale.nearest(s.best.crf-scale.step))
+	}
+	again := s.best.log < target || s.best.log > target+tolerated && crf > s.best.crf
+	tried := slices.ContainsFunc(s.finals, func(p point) bool { return p.crf == crf })
+	return s.plan.OneCRF(crf), true, again && !tried && len(s.finals) < maxFinals
 }
 
 // Add records the score of the encode from [SceneSearch.Next]. It reports whether that is the best final one so far:
@@ -157,9 +163,9 @@ func (s *SceneSearch) Add(crf, score float64, final bool) (best bool) {
 		s.probes = append(s.probes, now)
 		return false
 	}
-	best = !slices.ContainsFunc(s.finals, func(p point) bool {
-		return p.log >= target && (now.log < target || p.crf > crf) || now.log < target && p.log >= now.log
-	})
+	if best = s.finals == nil || s.best.log < target && now.log > s.best.log || now.log >= target && crf > s.best.crf; best {
+		s.best = now
+	}
 	s.finals = append(s.finals, now)
 	return best
 }
