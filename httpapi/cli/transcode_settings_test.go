@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
@@ -46,7 +50,8 @@ func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
 			!slices.ContainsFunc(job.Scenes, func(s api.Scene) bool { return s.Start == 7 }) || !slices.ContainsFunc(job.Tasks, scored) {
 			t.Errorf("got %+v, want an easy and a hard scene that reach the target", job)
 		}
-		if got := string(r.ffmpegOutput("b.mp4", "-map 0:a -c copy -t 0.1 -f framecrc")); !strings.Contains(got, "codec_id 0: aac") || !strings.Contains(got, "codec_id 1: ac3") {
+		got := string(r.ffmpegOutput("b.mp4", "-map 0:a -c copy -t 0.1 -f framecrc"))
+		if !strings.Contains(got, "codec_id 0: aac") || !strings.Contains(got, "codec_id 1: ac3") {
 			t.Errorf("got %s, want AAC and AC-3", got)
 		}
 		if out := r.ok("job", job.ID); !strings.Contains(out, "SCENE") || !strings.Contains(out, "0:07.00") {
@@ -54,6 +59,35 @@ func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
 		}
 		if phone := r.transcodeJob("a.mkv", "phone.mp4", "--preset", "phone", "--to", "1"); !strings.Contains(string(phone.Options), "720p") {
 			t.Errorf("got %s, want the options of the preset phone", phone.Options)
+		}
+	})
+}
+
+// These are the recipes of ab-av1, with the best metric that FFmpeg has.
+func TestTranscodeFindsOneCRFForTheScoreAfterDenoising(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		lays(t, r.at("a.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "a.mkv",
+			strings.Fields("-f lavfi -i testsrc2=s=160x96:d=2,noise=c0s=4:c0f=t -f lavfi -i sine=r=48000:d=2 -preset superfast -crf 8 -c:a ac3")...)))
+		for _, row := range []struct {
+			metric         ffmpeg.Metric
+			target, spread float64
+		}{{ffmpeg.VMAF, 94, 2}, {ffmpeg.XPSNR, 33, 1}, {ffmpeg.SSIM, 0.98, 0.005}} {
+			name := strings.ToLower(row.metric.Label())
+			flags := append(strings.Fields("--video-codec av1 --preset 10 --denoise medium --audio-codec copy --target-"+name), fmt.Sprint(row.target))
+			if ffmpegtest.Runner(t).CheckEncoders(row.metric.Needs()) != nil {
+				r.fails(1, "--target-"+name+": No available node can measure "+row.metric.Label()+". Install",
+					append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, flags...)...)
+				continue
+			}
+			if job := r.transcodeJob("a.mkv", "b.mkv", flags...); job.Metric != name || math.Abs(job.Score-row.target) > row.spread || job.Scenes != nil {
+				t.Errorf("got %s %v at CRF %v, want about %v", job.Metric, job.Score, job.CRF, row.target)
+			}
+			const packets = "-map 0:a -c copy -f data"
+			if !bytes.Equal(r.ffmpegOutput("a.mkv", packets), r.ffmpegOutput("b.mkv", packets)) {
+				t.Error("the audio is no copy")
+			}
+			return
 		}
 	})
 }

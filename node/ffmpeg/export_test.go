@@ -33,7 +33,9 @@ func (t Tools) Dialect() dialect { return t.dialect }
 
 func (h HardwareEncoder) PixFmt() string { return h.vendor.pixFmt }
 
-func (h HardwareEncoder) RateOptions() []string { return slices.Concat(h.vendor.quality(h.Codec, 23), h.vendor.rate) }
+func (h HardwareEncoder) RateOptions() []string {
+	return slices.Concat(h.vendor.quality(h.Codec, 23), h.vendor.rate)
+}
 
 // RunChild runs a program for at most a minute.
 func RunChild(ctx context.Context, stdout io.Writer, path string, args ...string) error {

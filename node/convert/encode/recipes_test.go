@@ -56,7 +56,8 @@ func requested(t *testing.T, in, format, options string) Task {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "whole."+format), Info: ffmpegtest.Probe(t, r, in), Threads: 1}, Request: request}
+	p := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "whole."+format), Info: ffmpegtest.Probe(t, r, in), Threads: 1},
+		Request: request}
 	planned := plan.New(request, p.Info)
 	if err := planned.Check(); err != nil {
 		t.Fatal(err)
@@ -125,10 +126,12 @@ func TestRecipesOfOtherTools(t *testing.T) {
 		{name: "HandBrake AV1 MKV 2160p60", rate: "24", format: "mkv",
 			options: `{"video_codec":"av1","preset":10,"tune":"psnr","video_bit_depth":10,"max_fps":60,"level":"5.1","audio_codec":"opus","encoder_params":"` + svtParams + `"}`,
 			video:   "av1,Main,yuv420p10le,13,24/1", audio: "opus,48000,6,1 opus,48000,2,0", gop: 24},
-		{name: "x265 with all audio and subtitles", rate: "24", format: "mkv", options: `{"video_codec":"hevc","preset":"ultrafast","tune":"animation","keyframe_interval":0.5}`,
-			audio: "ac3,48000,6,1 dts,48000,2,0", subtitles: "subrip,0,0 subrip,0,1", settings: "psy-rd=0.40", gop: 12},
-		{name: "x264 at a fixed rate", rate: "30", format: "mp4", options: `{"resolution":"1440p","fps":59.94,"audio_bitrate":"192k","sample_rate":44100,"tune":"film"}`,
-			video: "h264,High,yuv420p,12,60000/1001", audio: "aac,44100,6,1 aac,44100,2,0", settings: "deblock=1:-1:-1"},
+		{name: "x265 with all audio and subtitles", rate: "24", format: "mkv",
+			options: `{"video_codec":"hevc","preset":"ultrafast","tune":"animation","keyframe_interval":0.5}`,
+			audio:   "ac3,48000,6,1 dts,48000,2,0", subtitles: "subrip,0,0 subrip,0,1", settings: "psy-rd=0.40", gop: 12},
+		{name: "x264 at a fixed rate", rate: "30", format: "mp4",
+			options: `{"resolution":"1440p","fps":59.94,"audio_bitrate":"192k","sample_rate":44100,"tune":"film"}`,
+			video:   "h264,High,yuv420p,12,60000/1001", audio: "aac,44100,6,1 aac,44100,2,0", settings: "deblock=1:-1:-1"},
 		{name: "x264 for a disc player", rate: "24", format: "mkv",
 			options: `{"level":4.1,"encoder_params":"vbv-maxrate=20000:vbv-bufsize=25000:psy_rd=1.0,0.15:no-dct-decimate:ref=4","burn_subtitles":"forced"}`,
 			video:   "h264,High,yuv420p,41,24/1", subtitles: "subrip,0,0", settings: "psy_rd=1.00:0.15 decimate=0 ref=4 vbv_bufsize="},
@@ -176,7 +179,8 @@ func TestRecipeWithFilmGrainIsScoredWithoutIt(t *testing.T) {
 	p := requested(t, in, "mkv", `{"video_codec":"av1","preset":8,"tune":"vq","film_grain":25,"audio_codec":"copy"}`)
 	paths, _ := wholeAndSplit(t, p)
 	for how, path := range paths {
-		if out, _ := ffmpegtest.Command(t, "-export_side_data", "film_grain", "-i", path, "-v", "info", "-vf", "showinfo", "-f", "null", "-").CombinedOutput(); !bytes.Contains(bytes.ToLower(out), []byte("film grain")) {
+		out, _ := ffmpegtest.Command(t, "-export_side_data", "film_grain", "-i", path, "-v", "info", "-vf", "showinfo", "-f", "null", "-").CombinedOutput()
+		if !bytes.Contains(bytes.ToLower(out), []byte("film grain")) {
 			t.Errorf("%s: the frames have no film grain", how)
 		}
 	}
@@ -247,7 +251,8 @@ func TestVideoCopyKeepsEveryFrame(t *testing.T) {
 	const hdr = "-c:v libx265 -preset ultrafast -x265-params log-level=none -pix_fmt yuv420p10le -color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc"
 	for _, row := range []struct{ name, in, encoder, format string }{
 		{"HDR", "in.mkv", hdr, "mp4"}, {"HDR to Matroska", "in.mp4", hdr, "mkv"}, {"broadcast", "in.ts", "-c:v libx264 -bf 2", "mkv"},
-		{"broadcast to MP4", "in.ts", "-c:v mpeg2video -bf 2", "mp4"}, {"DVD", "in.vob", "-c:v mpeg2video -bf 2 -b:v 1M -minrate 1M -maxrate 1M -bufsize 100k", "mkv"},
+		{"broadcast to MP4", "in.ts", "-c:v mpeg2video -bf 2", "mp4"},
+		{"DVD", "in.vob", "-c:v mpeg2video -bf 2 -b:v 1M -minrate 1M -maxrate 1M -bufsize 100k", "mkv"},
 		{"DivX", "in.avi", "-c:v mpeg4 -bf 2", "mkv"}, {"DivX to MP4", "in.avi", "-c:v mpeg4", "mp4"}, {"ProRes", "in.mov", "-c:v prores", "mkv"},
 		{"odd size", "in.mkv", "-c:v libvpx-vp9 -s 161x97", "webm"},
 	} {

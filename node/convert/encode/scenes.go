@@ -94,7 +94,8 @@ func (w *sceneWork) findChanges(ctx context.Context, s media.Segment) (changes [
 		`[each]select=gt(scene\,%v),showinfo,nullsink;[all]settb=1/25,setpts=N`, x.Micros(s.To-1)-zero+1, least)
 	m := w.encoder.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1),
 		[]string{"-threads", a.segmentDecoderThreads(x), "-noautorotate", "-skip_loop_filter", "all"}, a.windowInputArgs(x, zero, s), a.GuardArgs(),
-		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(film), "-vf", filter, ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-"}))
+		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(film), "-vf", filter,
+			ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-"}))
 	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: func(line []string) error {
 		if found := changeLine.FindStringSubmatch(line[0]); found != nil && len(changes) < s.To-s.From {
 			const rounding = 2000 // microseconds

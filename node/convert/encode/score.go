@@ -81,7 +81,8 @@ func scoreArgs(a attempt, c media.Container, key string) []string {
 	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
 		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
 	},
-		withoutGrainArgs(v), ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)), []string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
+		withoutGrainArgs(v), ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)),
+		[]string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
 			"-protocol_whitelist", "pipe", "-format_whitelist", string(ffmpeg.NUT), "-codec_whitelist", "rawvideo", "-f", string(ffmpeg.NUT), "-i", "pipe:0",
 			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];" + v.Metric.Filter("[made]", "[source]", a.Threads) + "[scored]",
 			"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/" + rate, "-f", "null", "-",

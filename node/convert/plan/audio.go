@@ -39,7 +39,8 @@ func planAudio(p Plan) Audio {
 	a.copies, a.names = p.MustCopyAudio(), p.NamesAudioCodec() && a.inVideo
 	for _, t := range p.AudioTracks {
 		if a.inVideo {
-			a.listed = append(a.listed, Audio{AudioSettings: t.Settings, inVideo: true, perTrack: t.OwnBitrate, copies: t.Copy, names: t.NamesCodec, alters: t.Changes})
+			a.listed = append(a.listed, Audio{AudioSettings: t.Settings, inVideo: true, perTrack: t.OwnBitrate,
+				copies: t.Copy, names: t.NamesCodec, alters: t.Changes})
 		}
 	}
 	sound, _ := p.MainAudio()

@@ -19,7 +19,8 @@ func planAtRate(fps float64, o spec.Options) Plan {
 
 func TestCeilingOfTheFrameRateOnlyLowers(t *testing.T) {
 	for _, row := range []struct{ has, most, want float64 }{
-		{23.976, 30, 0}, {30, 30, 0}, {30.02, 30, 0}, {59.94, 30, 29.97}, {50, 30, 25}, {60, 30, 30}, {120, 50, 40}, {30, 25, 25}, {30, 29.97, 29.97}, {47.3, 30, 30},
+		{23.976, 30, 0}, {30, 30, 0}, {30.02, 30, 0}, {59.94, 30, 29.97}, {50, 30, 25}, {60, 30, 30},
+		{120, 50, 40}, {30, 25, 25}, {30, 29.97, 29.97}, {47.3, 30, 30},
 	} {
 		if got := planAtRate(row.has, spec.Options{MaxFPS: row.most}).Video.FPS; math.Abs(got-row.want) > 0.001 {
 			t.Errorf("%+v: got %v", row, got)

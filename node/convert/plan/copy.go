@@ -152,7 +152,8 @@ func checkVideoCopy(p Plan) error {
 	if others != nil {
 		cure = "choose " + strings.Join(others, ", ") + ", or " + cure
 	}
-	return &spec.OptionError{Field: "options.video_codec", Reason: fmt.Sprintf("%s cannot hold this video (%s); %s", strings.ToUpper(p.Format.Name), what, cure)}
+	return &spec.OptionError{Field: "options.video_codec",
+		Reason: fmt.Sprintf("%s cannot hold this video (%s); %s", strings.ToUpper(p.Format.Name), what, cure)}
 }
 
 // checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.

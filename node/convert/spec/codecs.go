@@ -58,7 +58,8 @@ var sizeOptions = []Option{optionNamed("video_bitrate"), optionNamed("size_mb")}
 // Video encoders.
 var (
 	X264 = VideoCodec{Name: "libx264", ID: "h264", label: "H.264", Density: 0.004,
-		Options: qualityOptions(append(expertOptions("libx264", "film animation grain stillimage psnr ssim fastdecode zerolatency"), optionNamed("profile"))...)}
+		Options: qualityOptions(append(expertOptions("libx264", "film animation grain stillimage psnr ssim fastdecode zerolatency"),
+			optionNamed("profile"))...)}
 	X265 = VideoCodec{Name: "libx265", ID: "hevc", label: "HEVC",
 		Options: qualityOptions(expertOptions("libx265", "animation grain psnr ssim fastdecode zerolatency")...), Density: 0.003}
 	MPEG4 = VideoCodec{Name: "mpeg4", ID: "mpeg4", label: "MPEG-4", Options: sizeOptions, Density: 0.02}

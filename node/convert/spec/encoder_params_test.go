@@ -91,7 +91,8 @@ func checkStored(t *testing.T, r Request) {
 }
 
 func FuzzEncoderParamsHaveOnlyListedNamesAndPlainValues(f *testing.F) {
-	for _, seed := range []string{"aq-mode=3:psy-rd=1.0,0.1", `me=umh\:stats=x`, "partitions=p8x8,i4x4", "no-psy:keyint=2s", "ref='1:csv=x'", "ref=1 -i x", "deblock=-0,1"} {
+	for _, seed := range []string{"aq-mode=3:psy-rd=1.0,0.1", `me=umh\:stats=x`, "partitions=p8x8,i4x4", "no-psy:keyint=2s",
+		"ref='1:csv=x'", "ref=1 -i x", "deblock=-0,1"} {
 		f.Add(seed)
 	}
 	plain := regexp.MustCompile(`^-?[a-z0-9.]+(,-?[a-z0-9.]+)*$`)
@@ -113,7 +114,8 @@ func FuzzEncoderParamsHaveOnlyListedNamesAndPlainValues(f *testing.F) {
 }
 
 func FuzzTracksHaveOnlyKnownCodecsAndNumbers(f *testing.F) {
-	for _, seed := range []string{"1:codec=aac,channels=2;1:codec=copy", `["eng:bitrate=1M,default", "2"]`, "file:forced=no", "1:codec=aac -i x", "x-private", "+1"} {
+	for _, seed := range []string{"1:codec=aac,channels=2;1:codec=copy", `["eng:bitrate=1M,default", "2"]`, "file:forced=no",
+		"1:codec=aac -i x", "x-private", "+1"} {
 		f.Add(seed)
 	}
 	plain := regexp.MustCompile(`^[a-z0-9_=,:;]*$`)
@@ -127,7 +129,8 @@ func FuzzTracksHaveOnlyKnownCodecsAndNumbers(f *testing.F) {
 				t.Errorf("%q is stored as %+v", typed, r.Options)
 			}
 			for _, track := range r.AudioTracks {
-				if c, ok := r.Format.audioCodec(track.Settings.Codec.ID); !ok || c.Encoder != track.Settings.Codec.Encoder || track.Settings.Bitrate > c.MaxBitrate {
+				if c, ok := r.Format.audioCodec(track.Settings.Codec.ID); !ok || c.Encoder != track.Settings.Codec.Encoder ||
+					track.Settings.Bitrate > c.MaxBitrate {
 					t.Errorf("%q gives %+v", typed, track)
 				}
 			}

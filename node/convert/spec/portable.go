@@ -24,7 +24,8 @@ type Portable struct {
 func (r Request) Portable() (Portable, error) {
 	options, err := json.Marshal(r.Options)
 	v := r.Video
-	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead, r.Options.PerScene == On && !v.PerScene}, err
+	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead,
+		r.Options.PerScene == On && !v.PerScene}, err
 }
 
 // Request is the inverse of [Request.Portable].

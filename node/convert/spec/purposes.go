@@ -132,7 +132,8 @@ func (p Purpose) with(chosen Options) (Request, error) {
 		opt, taken := option(f.allowed(o), row.Name)
 		taken = taken && (row.Name != "audio_codec" || slices.Contains(opt.Values, usual)) // it may be for another format
 		taken = taken && (row.Name != "per_scene" || o.hasTarget())
-		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) || row.Name == "audio_codec" && usual == CopyCodec && chosen.changesAudio() {
+		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) ||
+			row.Name == "audio_codec" && usual == CopyCodec && chosen.changesAudio() {
 			continue
 		}
 		if rate, ok := row.choice(&p.Options).(*Bitrate); ok && !row.unaffected.Sound && p.Options.Channels == 2 && chosen.Channels > 2 {

@@ -163,7 +163,8 @@ func (r *Request) resolveTracks(audio, subtitles string) error {
 	sounds, _ := audioTracks.parse(audio)
 	for _, t := range sounds {
 		if r.Format.Kind == media.Audio && (len(sounds) > 1 || len(t.settings) > 0) {
-			return &OptionError{Field: "options.audio", Reason: r.Format.Name + " has only one track; name it without settings, and use the other options for those"}
+			return &OptionError{Field: "options.audio",
+				Reason: r.Format.Name + " has only one track; name it without settings, and use the other options for those"}
 		}
 		track, err := r.audioTrack(t)
 		if err != nil {
@@ -207,7 +208,8 @@ func (r Request) audioTrack(t trackText) (AudioTrack, error) {
 	for _, field := range []struct {
 		setting, option string
 		to              *int
-	}{{"channels", "channels", &s.Channels}, {"bitrate", "audio_bitrate", &s.Bitrate}, {"sample_rate", "sample_rate", &s.SampleRate}, {"bit_depth", "bit_depth", &s.BitDepth}} {
+	}{{"channels", "channels", &s.Channels}, {"bitrate", "audio_bitrate", &s.Bitrate},
+		{"sample_rate", "sample_rate", &s.SampleRate}, {"bit_depth", "bit_depth", &s.BitDepth}} {
 		own := t.settings[field.setting]
 		given := cmp.Or(own, row(field.option).chosen(&r.Options))
 		opt, applies := option(codec.videoFormatOptions(), field.option)

@@ -98,3 +98,29 @@ func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
 	do(t, page, "see it finish", visible(`#jobs [data-action="download"]`), absent(`.spread rect:not([data-state="finished"])`), present(".spread rect"))
 	noComplaints(t, page)
 }
+
+func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {
+	_, page, ana := signedIn(t)
+	set := func(option, value string) chromedp.Action[chromedp.Void] {
+		return chromedp.SetValue(chromedp.CSS("#convert-option-"+option), value)
+	}
+	do(t, page, "open the dialog", chooseFiles(nodetest.File(t, "film.mp4", e2e.Generated(t, "film.mp4"))), visible(in("film.mp4", "play")),
+		click(in("film.mp4", "more")), click(of("convert")), present(offered("mkv")), chromedp.SetValue(chromedp.CSS("#convert-format"), "mkv"))
+	do(t, page, "see what each codec takes", click("#convert-options summary"),
+		set("video_codec", "copy"), absent("#convert-option-crf"), set("video_codec", "av1"),
+		present("#convert-option-film_grain"), set("video_codec", "libx264"), absent("#convert-option-film_grain"))
+	do(t, page, "name a file in a parameter", set("target_ssim", "0.95"), set("per_scene", "true"), set("audio", "1:codec=flac; 1:codec=copy"),
+		set("encoder_params", "stats=log"), click("#convert-submit"), visible("#convert-error"))
+	becomes(t, page, "the error names it", `String(document.querySelector('#convert-error').textContent.includes('stats'))`, "true")
+	eval[bool](t, page, `!document.querySelector("#convert-option-per_scene").scrollIntoView()`)
+	shot, _ := chromedp.Run(page, chromedp.CaptureScreenshot())
+	do(t, page, "correct it", set("encoder_params", "aq-mode=3"), click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
+		visible(`#jobs [data-status="completed"]`))
+	job, err := ana.Job(t.Context(), eval[string](t, page, `document.querySelector('#jobs [data-job]').dataset.job`))
+	if err != nil || len(job.Scenes) == 0 || !bytes.Contains(job.Options, []byte("aq-mode=3")) ||
+		!bytes.Contains(job.Options, []byte("1:codec=flac;1:codec=copy")) {
+		t.Errorf("got the options %s and the scenes %v, %v", job.Options, job.Scenes, err)
+	}
+	do(t, page, "open its details", click(`#jobs [data-action="details"]`))
+	becomes(t, page, "the segment has its result", `String(/CRF [\d.]+ · .+B · SSIM 0\.9/.test(document.querySelector('#job-pieces').textContent))`, "true")
+}

@@ -21,7 +21,8 @@ import (
 )
 
 // realClips are in Debian's package opencv-doc: an animated film, a street, a tree in the wind, and two handheld shots.
-var realClips = []string{"examples/data/Megamind.avi", "examples/data/vtest.avi", "examples/data/tree.avi", "opencv4/html/box.mp4.gz", "opencv4/html/cup.mp4.gz"}
+var realClips = []string{"examples/data/Megamind.avi", "examples/data/vtest.avi", "examples/data/tree.avi",
+	"opencv4/html/box.mp4.gz", "opencv4/html/cup.mp4.gz"}
 
 // realFilm joins up to ten seconds of each of the realClips.
 func (s settings) realFilm(ctx context.Context) (string, error) {
@@ -75,7 +76,8 @@ var sceneCodecs = []sceneCodec{
 const sceneTarget = 0.98 // SSIM
 
 func scenesPart(ctx context.Context, s settings, out *report) (err error) {
-	b := &sceneBench{settings: s, out: out, output: filepath.Join(s.dir, "out.mkv"), rows: [][]string{{"case", "baseline", "malla", "ratio", "limit", "verdict"}}}
+	b := &sceneBench{settings: s, out: out, output: filepath.Join(s.dir, "out.mkv"),
+		rows: [][]string{{"case", "baseline", "malla", "ratio", "limit", "verdict"}}}
 	if b.film, err = s.realFilm(ctx); err != nil {
 		return err
 	}

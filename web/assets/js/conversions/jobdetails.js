@@ -3,7 +3,7 @@
 import * as api from '../api.js';
 import { calm } from '../channel.js';
 import { byId, h, KeyedList, pressOne, setText, showMessage } from '../ui/dom.js';
-import { dateTime, decimal, percent, span } from '../format.js';
+import { bytes, dateTime, decimal, percent, span } from '../format.js';
 import { optionText } from './formats.js';
 import { busy } from '../ui/frame.js';
 import { has, onLanguage, t, tn } from '../i18n.js';
@@ -175,7 +175,8 @@ function makeRow() {
   const badge = h('span', { class: 'badge' });
   const tries = h('ul', { class: 'small job-tries' });
   const name = h('span');
-  cells.name.append(name, tries);
+  const result = h('div', { class: 'small muted' });
+  cells.name.append(name, result, tries);
   cells.state.append(badge);
   const el = h('tr', {}, ...Object.values(cells));
   return {
@@ -183,6 +184,7 @@ function makeRow() {
     update(task) {
       Object.assign(el.dataset, { seq: String(task.seq), state: task.state });
       setText(name, pieceName(task));
+      setText(result, resultText(task));
       badge.className = `badge ${looks[task.state] ?? ''}`;
       setText(badge, task.state === 'assigned' ? `${stateName(task.state)} ${percent((task.progress ?? 0) / 100)}` : stateName(task.state));
       setText(cells.node, task.node ?? '');
@@ -192,6 +194,12 @@ function makeRow() {
       showTries(tries, task.attempts ?? []);
     },
   };
+}
+
+/** @param {{crf?: number, size_bytes?: number, score?: number}} task a segment for which malla may have chosen the CRF */
+function resultText({ crf, size_bytes: size = 0, score }) {
+  const scored = score && job?.metric ? [`${job.metric.toUpperCase()} ${decimal(score, score < 1 ? 4 : 2)}`] : [];
+  return crf ? [`CRF ${decimal(crf, 1)}`, bytes(size), ...scored].join(' · ') : '';
 }
 
 // timeOf is the duration of a finished task, or the speed of a running one.

@@ -41,7 +41,9 @@ import { List } from '../store.js';
  * @property {number} [output_size_bytes]
  * @property {number} [crf]
  * @property {number} [ssim]
- * @property {{size_bytes: number, duration_seconds: number, crf?: number, ssim?: number}} [expected] the answer of an estimate
+ * @property {string} [metric] of the target quality
+ * @property {number} [score] in that metric
+ * @property {{size_bytes: number, duration_seconds: number, crf?: number, ssim?: number, score?: number}} [expected] the answer of an estimate
  */
 
 /** @typedef {{queue_length: number, total_jobs: number, canceled?: number, stats: Record<string, number>}} Stats */

@@ -5,8 +5,13 @@ import { optionHint, optionText, optionUnit, valueMeaning } from './formats.js';
 import { t } from '../i18n.js';
 
 const steps = { integer: '1', number: '0.1' }; // type of an option -> step of its slider
-const soundRates = ['64k', '96k', '128k', '160k', '192k', '256k', '320k'];
+const soundRates = ['64k', '96k', '128k', '160k', '192k', '256k', '320k', '384k', '448k'];
 const pictureRates = ['500k', '1000k', '2000k', '4000k', '6000k', '8000k', '12000k', '20000k'];
+
+const ofEncoder = /^(target_|max_|tune$|level$|film_grain$|keyframe_interval$|encoder_params$)/; // options that take nothing from the original
+
+/** @param {string} name of an option that is not set */
+const unsetText = (name) => t(name === 'audio_codec' ? 'convert.byFormat' : ofEncoder.test(name) ? 'convert.notSet' : 'convert.unset');
 
 /** Formats an option's value for display. */
 export function valueText(name, value, type = '') {
@@ -37,7 +42,7 @@ function makeSelect(option, id, fallback) {
   if (fallback && !values.includes(fallback)) values = [fallback, ...values];
   if (!option.default) values = ['', ...values]; // an option without a default can stay unset
   const name = (value) => {
-    if (value === '') return option.name === 'audio_codec' ? t('convert.byFormat') : t('convert.unset');
+    if (value === '') return unsetText(option.name);
     const text = option.labels?.[value] ?? valueText(option.name, value, option.type);
     return value === fallback ? t('convert.default', { value: text }) : text;
   };
@@ -69,7 +74,7 @@ function makeSlider(option, id, fallback) {
 // makeInput creates a plain input, for numbers without a default, times, and unknown option types.
 function makeInput(option, id, fallback) {
   const number = option.type in steps;
-  const input = h('input', { class: 'input', id, name: option.name, autocomplete: 'off', inputMode: number ? 'decimal' : 'text', placeholder: option.type === 'time' ? '0:00:00' : t('convert.unset') });
+  const input = h('input', { class: 'input', id, name: option.name, autocomplete: 'off', inputMode: number ? 'decimal' : 'text', placeholder: option.type === 'time' ? '0:00:00' : unsetText(option.name) });
   if (number) Object.assign(input, { type: 'number', step: option.type === 'number' ? 'any' : '1', min: option.min ?? '', max: option.max ?? '' });
   input.value = fallback;
   const unit = optionUnit(option.name);

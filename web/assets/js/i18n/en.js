@@ -427,6 +427,7 @@ export default {
   'convert.options': 'More options',
   'convert.noOptions': 'This format has no options.',
   'convert.byFormat': 'Default of the format',
+  'convert.notSet': 'Not set',
   'convert.unset': 'Same as original',
   'convert.default': '{value} (default)',
   'convert.output': 'Will be saved to your library as {name}',

@@ -432,6 +432,7 @@ export default {
   'convert.options': 'Más opciones',
   'convert.noOptions': 'Este formato no tiene opciones.',
   'convert.byFormat': 'El predeterminado del formato',
+  'convert.notSet': 'Sin definir',
   'convert.unset': 'Igual que el original',
   'convert.default': '{value} (predeterminado)',
   'convert.output': 'Se guardará en tu biblioteca como {name}',
