@@ -112,8 +112,6 @@ func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {
 	do(t, page, "name a file in a parameter", set("target_ssim", "0.95"), set("per_scene", "true"), set("audio", "1:codec=flac; 1:codec=copy"),
 		set("encoder_params", "stats=log"), click("#convert-submit"), visible("#convert-error"))
 	becomes(t, page, "the error names it", `String(document.querySelector('#convert-error').textContent.includes('stats'))`, "true")
-	eval[bool](t, page, `!document.querySelector("#convert-option-per_scene").scrollIntoView()`)
-	shot, _ := chromedp.Run(page, chromedp.CaptureScreenshot())
 	do(t, page, "correct it", set("encoder_params", "aq-mode=3"), click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
 		visible(`#jobs [data-status="completed"]`))
 	job, err := ana.Job(t.Context(), eval[string](t, page, `document.querySelector('#jobs [data-job]').dataset.job`))
