@@ -23,7 +23,7 @@ var (
 	aboutOption = regexp.MustCompile(`(?m)(^|: )(?:outputs\[0\]\.)?(options\.\w+|purpose|output_format): .*`)
 
 	// optionMention matches what may be the name of an option. Only a context tells that of a plain word such as level.
-	optionMention = regexp.MustCompile(`options\.\w+|\b[a-z]+(?:_[a-z]+)+\b|\bpurpose(?::| takes)|combined with \w+;| takes (?:\w+, )+\w+$`)
+	optionMention = regexp.MustCompile(`options\.\w+|\b[a-z]+(?:_[a-z]+)+\b|\bpurpose(?::| takes)|combined with \w+;|later than from| takes (?:\w+, )+\w+$`)
 	plainWord     = regexp.MustCompile(`[\w.\[\]]+`)
 )
 
@@ -54,6 +54,6 @@ func spellAsFlags(err *error, flags kong.Plugins) {
 		})
 	})
 	if text != (*err).Error() {
-		*err = respelledError{*err, text}
+		*err = respelledError{*err, strings.ReplaceAll(text, " with the --", " with --")}
 	}
 }

@@ -16,6 +16,9 @@ import (
 // fieldPrefix turns an option name into an exported field name, which the parser can set.
 const fieldPrefix = "Option_"
 
+// paramsOption has a flag that can be repeated, although it is a text.
+const paramsOption = "encoder_params"
+
 // optionFlags returns a flag for each conversion option. The flags accept any text; the mesh
 // validates it. That of a list can be repeated.
 func optionFlags(known api.Conversions) kong.Plugins {
@@ -26,10 +29,12 @@ func optionFlags(known api.Conversions) kong.Plugins {
 			placeholder = "N"
 		}
 		kind, help := reflect.TypeFor[string](), optionHelp(o, known.Formats)
-		switch o.Type {
-		case "list":
+		switch {
+		case o.Name == paramsOption:
+			kind = reflect.TypeFor[[]string]()
+		case o.Type == "list":
 			kind, placeholder, help = reflect.TypeFor[[]string](), "TRACK", help+" Can be repeated."
-		case "switch":
+		case o.Type == "switch":
 			kind = reflect.TypeFor[*bool]()
 		}
 		tag := fmt.Sprintf(`name:%q placeholder:%q help:%q type:%q sep:"none"`, strings.ReplaceAll(o.Name, "_", "-"), placeholder, help, o.Type)
@@ -44,13 +49,11 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 	var takers, values []string
 	films := true // supported by exactly the video formats
 	for _, f := range formats {
-		i := slices.IndexFunc(f.Options, func(of api.FormatOption) bool { return of.Name == o.Name })
-		films = films && (i >= 0) == (f.Kind == "video")
-		if i < 0 {
-			continue
+		offered, taken := offeredValues(f, o.Name)
+		if films = films && taken == (f.Kind == "video"); taken {
+			takers = append(takers, f.Name)
 		}
-		takers = append(takers, f.Name)
-		for _, value := range f.Options[i].Values {
+		for _, value := range offered {
 			if meaning := o.Meaning[value]; meaning != "" {
 				value += " (" + meaning + ")"
 			}
@@ -83,6 +86,20 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 	return strings.Join(text, " ")
 }
 
+// offeredValues returns the choices of an option with any codec of a format.
+func offeredValues(f api.Format, name string) (values []string, taken bool) {
+	options := slices.Clone(f.Options)
+	for _, codec := range f.Codecs {
+		options = append(options, codec.Options...)
+	}
+	for _, o := range options {
+		if o.Name == name {
+			values, taken = append(values, o.Values...), true
+		}
+	}
+	return values, taken
+}
+
 // joinWords joins words as in "a, b and c", with last as the conjunction.
 func joinWords(words []string, last string) string {
 	if len(words) < 2 {
@@ -92,9 +109,12 @@ func joinWords(words []string, last string) string {
 }
 
 // flagText returns the value of an option's flag, or "" if it is not set.
-func flagText(value any) string {
+func flagText(name string, value any) string {
 	switch value := value.(type) {
 	case []string:
+		if name == paramsOption {
+			return strings.Join(value, ":")
+		}
 		return strings.Join(value, ";")
 	case *bool:
 		if value != nil {
@@ -126,7 +146,7 @@ func conversionOptions(own kong.Plugins, others map[string]string) (json.RawMess
 		fields := reflect.ValueOf(flags).Elem()
 		for i := range fields.NumField() {
 			field := fields.Type().Field(i)
-			value := flagText(fields.Field(i).Interface())
+			value := flagText(strings.TrimPrefix(field.Name, fieldPrefix), fields.Field(i).Interface())
 			if value == "" {
 				continue
 			}

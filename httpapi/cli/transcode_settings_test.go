@@ -26,6 +26,7 @@ func TestFlagErrorsUseTheSpellingOfFlags(t *testing.T) {
 		"options.level: choose a higher level or omit options.encoder":           "--level: choose a higher level or omit --encoder",
 		"options.crf: does not apply to wav; wav takes sample_rate, audio":       "--crf: does not apply to wav; wav takes --sample-rate, --audio",
 		"options.audio: track 1: sample_rate cannot go with size_mb":             "--audio: track 1: sample_rate cannot go with --size-mb",
+		"options.crf: cannot be combined with the size_mb 5":                     "--crf: cannot be combined with --size-mb 5",
 		"purpose: choose one of phone":                                           "--purpose: choose one of phone",
 		"size_mb: no such file":                                                  "size_mb: no such file",
 	} {
@@ -44,11 +45,15 @@ func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
 		lays(t, r.at("a.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "a.mkv",
 			strings.Fields("-f lavfi -i "+scenes+" -f lavfi -i sine=r=48000:d=14 -preset superfast -crf 8 -c:a ac3 -ac 6")...)))
 		job := r.transcodeJob("a.mkv", "b.mp4", "--per-scene", "--target-ssim", "0.97", "--preset", "veryslow",
+			"--encoder-params", "ref=2", "--encoder-params", "aq-mode=3",
 			"--audio", "1:codec=aac,channels=2", "--audio", "1:codec=copy")
 		scored := func(k api.Task) bool { return k.Kind == "segment" && k.CRF > 0 && k.Size > 0 && k.Score >= 0.97 }
 		if n := len(job.Scenes); n < 2 || job.Segments < 2 || job.Scenes[0].CRF < job.Scenes[n-1].CRF+4 || job.Metric != "ssim" || job.Score < 0.97 ||
 			!slices.ContainsFunc(job.Scenes, func(s api.Scene) bool { return s.Start == 7 }) || !slices.ContainsFunc(job.Tasks, scored) {
 			t.Errorf("got %+v, want an easy and a hard scene that reach the target", job)
+		}
+		if !bytes.Contains(job.Options, []byte("ref=2")) || !bytes.Contains(job.Options, []byte("aq-mode=3")) {
+			t.Errorf("got %s, want both parameters", job.Options)
 		}
 		got := string(r.ffmpegOutput("b.mp4", "-map 0:a -c copy -t 0.1 -f framecrc"))
 		if !strings.Contains(got, "codec_id 0: aac") || !strings.Contains(got, "codec_id 1: ac3") {

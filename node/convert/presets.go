@@ -94,6 +94,8 @@ func CheckRule(r *state.ConversionRule) error {
 	case !r.Replace:
 	case to.Format.Kind == media.Audio && to.Format.Name != "flac":
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
+	case to.Format.Kind == media.Video && to.NamesAudioCodec():
+		return state.InvalidField("preset", "cannot have the audio_codec %s to replace films, because their audio is always copied; omit it", o.AudioCodec)
 	case o != harmless || to.Video.FilmGrain != 0:
 		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space, or use only the options "+
 			"video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, "+

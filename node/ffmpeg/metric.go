@@ -50,14 +50,16 @@ func (m Metric) Filter(made, source string, threads int) string {
 
 var scoreLines = map[Metric]*regexp.Regexp{
 	SSIM:  regexp.MustCompile(`(?m)^\[Parsed_ssim_\d+ @ \w+\] \[info\] SSIM .* All:(0\.\d+|1\.0+) `),
-	XPSNR: regexp.MustCompile(`(?m)^\[Parsed_xpsnr_\d+ @ \w+\] \[info\] XPSNR .*\(minimum: (\d+\.\d+|inf)\)`),
+	XPSNR: regexp.MustCompile(`(?m)^\[Parsed_xpsnr_\d+ @ \w+\] \[info\] XPSNR .*\(minimum: (-?\d+\.\d+|inf)\)`),
 	VMAF:  regexp.MustCompile(`(?m)^\[(?:Parsed_)?libvmaf(?:_\d+)? @ \w+\] \[info\] VMAF score: (\d+\.\d+)`),
 }
 
 // Score returns the score in the log of [Metric.Filter] at [VerboseLevel], or 0.
 func (m Metric) Score(stderr string) (score float64) {
 	for _, line := range scoreLines[m].FindAllStringSubmatch(stderr, -1) {
+		const least = 0.001 // zero means unknown
 		score, _ = strconv.ParseFloat(line[1], 64)
+		score = min(max(score, least), MaxScore)
 	}
-	return min(score, MaxScore)
+	return score
 }

@@ -110,7 +110,7 @@ func (rs *runs) encode(ctx context.Context, r *run, o wire.Order, dir string) (_
 			report, err = rs.cfg.Encoder.Convert(ctx, t, progress)
 		}
 	} else {
-		t.Trial = true // the host compares the pictures
+		t.Trial, t.Foreign = o.Measures, true
 		report, err = rs.cfg.Encoder.Segment(ctx, t, index, *o.Segment, progress)
 	}
 	result := wire.ResultOf(report)

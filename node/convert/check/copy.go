@@ -6,6 +6,7 @@ import (
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -19,6 +20,9 @@ func checkEditList(p plan.Plan, out media.Info, copied spec.Copying, frames int6
 	film, _ := p.Input.Video()
 	miscounted := film.Duration > 0 && math.Abs(film.FPS*film.Duration-float64(frames)) > 1.5
 	if copied.Film && p.Input.Container == media.MOV && out.Container != media.MOV && miscounted {
+		if p.MustCopyVideo() {
+			return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "A copy would show frames that this file hides. Choose MP4 or MOV, or convert it without copying the video."}
+		}
 		return badOutput("it shows what the input's edit list hides")
 	}
 	return nil

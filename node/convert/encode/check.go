@@ -88,6 +88,7 @@ func (a attempt) assembly(x media.Index, j Join) check.Assembly {
 // nonVideoInfo returns what is known about the output of [Encoder.Audio] without probing it.
 func nonVideoInfo(a attempt) media.Info {
 	info := media.Info{Container: nonVideoTarget(a).container, Tags: a.Info.Tags}
+	info.Duration = a.plan.Duration() + float64(nonVideoTarget(a).shift)/1e6 // or a gap would look like a damaged timestamp
 	for i, sound := range a.tracks.Sounds() {
 		if !a.tracks.Copies(sound) {
 			sound = media.Stream{Type: sound.Type}

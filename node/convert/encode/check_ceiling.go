@@ -63,3 +63,15 @@ func (e *Encoder) checkCeiling(ctx context.Context, a attempt, report *Report) e
 	}
 	return err
 }
+
+// pressesCeiling reports whether a segment comes so close to its highest bitrate that its encoder may have left its CRF.
+func (e *Encoder) pressesCeiling(ctx context.Context, a attempt) bool {
+	c, limited := a.plan.Video.Ceiling()
+	if !limited {
+		return false
+	}
+	c = c.ForSegment()
+	part := ffmpeg.Params{Input: a.Output, Info: media.Info{Container: partOf(a).container}, Urgency: a.Urgency}
+	b, err := e.playThrough(ctx, part, plan.Ceiling{Rate: c.Rate / 2, Buffer: c.Start / 2})
+	return b.empty || err != nil
+}

@@ -62,7 +62,17 @@ func (e *Encoder) checkPictures(ctx context.Context, c pictureCheck, dir string,
 	if e.checks.spend(report.CPU, c.fullCost()) {
 		frames = spread(fullPictures, len(c.made.Times))
 	}
+	worst := &c.attempt.plan.Request.Video.CRF // decides how much the pictures may differ
+	for _, scene := range report.Scenes {
+		*worst = max(*worst, scene.CRF)
+	}
+	least, _ := c.attempt.plan.Video.Param("qpmin")
+	*worst = max(*worst, float64(least))
 	err := e.comparePictures(ctx, c, frames, dir, report)
+	if errors.Is(err, ffmpeg.ErrWrongPictures) && e.pressesCeiling(ctx, c.attempt) {
+		_, *worst = c.attempt.plan.Video.Codec.CRFRange()
+		err = e.comparePictures(ctx, c, frames, dir, report)
+	}
 	c.ignoresRange = errors.Is(err, ffmpeg.ErrWrongPictures)
 	if c.ignoresRange {
 		return e.comparePictures(ctx, c, frames, dir, report)

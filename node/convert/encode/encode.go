@@ -39,7 +39,8 @@ type Task struct {
 	Retag    map[string]string // tags to override in the output; an empty value removes the tag
 	BurnText []byte            // from [Encoder.ReadBurnText]; nil: it is read from Input, which must then be complete
 	Texts    []string          // of the subtitle files in Info, in the format of their codecs
-	Trial    bool              // a segment is only measured, so its pictures are not checked
+	Trial    bool              // a segment is only measured, so it has one CRF and its pictures are not checked
+	Foreign  bool              // another machine checks the pictures of a segment, with [Encoder.CheckSegment]
 	Score    bool              // measure the SSIM of the video, even without a target
 	Replaces bool              // the output may replace the input
 	Findings plan.Findings     // of earlier tries

@@ -217,6 +217,9 @@ func TestAudioCodecsWorkInEveryFormatThatOffersThem(t *testing.T) {
 						if got := entriesOf(t, path, "a", "stream=codec_name,channels"); got != want {
 							t.Errorf("%s: got %q, want %q", how, got, want)
 						}
+						if strings.Contains(entriesOf(t, path, "a", "stream=bits_per_raw_sample"), "32") {
+							t.Errorf("%s: got 32 bits, which FFmpeg 5 cannot decode", how)
+						}
 					}
 				})
 			}
@@ -293,7 +296,7 @@ func TestCeilingHoldsAcrossTheJoins(t *testing.T) {
 			suite.LongExcept(t, "h264")
 			t.Parallel()
 			r := ffmpegtest.Runner(t)
-			in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=32,noise=c0s=30:c0f=t -preset ultrafast -crf 15 -g 24")...)
+			in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=42,noise=c0s=30:c0f=t -preset ultrafast -crf 15 -g 24")...)
 			p := requested(t, in, "mp4", `{"video_codec":"`+codec+`","crf":15,"preset":"superfast","max_bitrate":"200k"}`)
 			planned, x := plan.New(p.Request, p.Info), ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container)
 			cuts, err := planned.Split(x, 100e9/float64(planned.Units()), slices.Repeat([]int{1}, 16))
@@ -306,7 +309,7 @@ func TestCeilingHoldsAcrossTheJoins(t *testing.T) {
 			}
 			convert(t, r, p)
 			for how, path := range map[string]string{"whole": p.Output, "split": joined} {
-				if got, rate := fullestBuffer(t, path, 200_000), len(mediatest.Read(t, path))*8/32; got > 400_000 || rate < 100_000 {
+				if got, rate := fullestBuffer(t, path, 200_000), len(mediatest.Read(t, path))*8/42; got > 400_000 || rate < 100_000 {
 					t.Errorf("%s: needs a buffer of %.0f bits at a mean of %d bits/s, want at most 400000 with half of the rate used", how, got, rate)
 				}
 			}
@@ -337,5 +340,31 @@ func TestEncoderParamsAreTriedBeforeAnyWork(t *testing.T) {
 	notes, err := e.TrySettings(t.Context(), plan.New(p.Request, p.Info))
 	if len(notes) != 1 || notes[0].Args["names"] != "from-the-future" {
 		t.Errorf("got %q, %v, want a note that names the unknown parameter", note.Texts(notes), err)
+	}
+}
+
+func TestCeilingExplainsPoorPictures(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=2,noise=alls=60:allf=t,hue=H=40*t -preset ultrafast -g 24")...)
+	wholeAndSplit(t, requested(t, in, "mkv", `{"crf":15,"preset":"superfast","max_bitrate":"16k"}`))
+
+	r, p := ffmpegtest.Runner(t), requested(t, in, "mkv", `{"preset":"superfast","level":"4.1"}`)
+	x := ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container)
+	if _, err := New(r).Segment(t.Context(), p, x, media.Segment{To: 24}, nil); err != nil || New(r).pressesCeiling(t.Context(), newAttempt(p).planned()) {
+		t.Errorf("got %v, want a ceiling that excuses nothing", err)
+	}
+}
+
+func TestAudioCopyWithAGapCanBeJoined(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields(`-f lavfi -i testsrc2=s=160x96:d=5 -f lavfi -i sine=r=48000:d=5,aselect=not(between(t\,1\,3.5)) `+
+		"-preset ultrafast -g 10 -c:a ac3 -ac 6 -metadata:s:a title=Surround")...)
+	paths, _ := wholeAndSplit(t, requested(t, in, "mkv", `{"crf":30,"audio":"1:channels=2,default=no;1:codec=copy"}`))
+	for how, path := range paths {
+		if got := entriesOf(t, path, "a", "stream=codec_name:stream_disposition=default:stream_tags=title"); got != "aac,0,Surround (stereo) ac3,1,Surround" {
+			t.Errorf("%s: got %q, want a stereo track, and the copy as the default", how, got)
+		}
 	}
 }

@@ -53,7 +53,7 @@ func (e *Encoder) encodeScenes(ctx context.Context, a attempt, x media.Index, s 
 		all, w.report.Scenes = append(all, made), append(w.report.Scenes,
 			plan.Scene{Start: a.plan.SceneStart(x, scene), Frames: made.Frames, CRF: made.CRF, Bytes: made.Bytes, Score: made.ScoreIn(a.plan.Video.Metric)})
 	}
-	sum := plan.Total(all)
+	sum := a.plan.Video.Total(all)
 	w.report.Frames, w.report.SSIM, w.report.Score = sum.Frames, sum.SSIM, sum.Score
 	err = w.join(ctx, j, filepath.Join(dir, "list"))
 	return w.report, err

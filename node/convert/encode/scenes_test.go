@@ -2,6 +2,7 @@ package encode
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -90,5 +91,23 @@ func TestScenesEachReachTheTarget(t *testing.T) {
 				t.Errorf("got %+v and %+v, want a much higher CRF for the easy scene", easy, hard)
 			}
 		})
+	}
+}
+
+func TestScenesHaveTheSameXPSNRAtAnyBitDepth(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r, scores := ffmpegtest.Runner(t), map[string]float64{}
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=720x96:d=0.5 -crf 8")...)
+	for _, bits := range []string{"8", "10"} {
+		p := requested(t, in, "mkv", `{"target_xpsnr":33,"preset":"veryfast","video_bit_depth":`+bits+`}`)
+		p.Request = p.Request.AtCRF(28)
+		report, err := New(r).Convert(t.Context(), p, nil)
+		if scores[bits] = report.Score; (err == nil) != r.Has(string(ffmpeg.XPSNR)) {
+			t.Fatalf("got %v", err)
+		}
+	}
+	if math.Abs(scores["8"]-scores["10"]) > 1.5 {
+		t.Errorf("got %v, want about the same for both", scores)
 	}
 }

@@ -43,7 +43,7 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		encode = e.encodeScenes
 	}
 	report, err := encode(ctx, a, x, s, progress)
-	if report.Notes = note.Add(report.Notes, notes...); err == nil && !a.Trial {
+	if report.Notes = note.Add(report.Notes, notes...); err == nil && !a.Trial && !a.Foreign {
 		err = e.checkLook(ctx, a, x, s, &report)
 	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {

@@ -3,6 +3,7 @@ package encode
 import (
 	"strconv"
 
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -26,6 +27,9 @@ func trackNameArgs(a attempt) (args []string) {
 		name("v", 0, *a.tracks.Film())
 	}
 	for i, sound := range a.tracks.Sounds() {
+		if n := a.plan.Audio.For(sound).Channels; sound.Variant != 0 && sound.Title != "" && n != 0 && n <= 2 && n < sound.Channels {
+			sound.Title += " (" + ffmpeg.LayoutOf[n] + ")" // the name may promise surround sound, and another track may have it
+		}
 		name("a", i, sound)
 	}
 	for i, sub := range a.tracks.Subtitles() {

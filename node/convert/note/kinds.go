@@ -61,14 +61,15 @@ var (
 	AspectChanged       = loss("aspect_changed", "The aspect ratio changed from {from}:1 to {to}:1.")
 	AspectVaries        = loss("aspect_varies",
 		"The aspect ratio changes within the video. The result keeps the first: other parts get black bars, or may be squeezed by FFmpeg 7 and later.")
-	SSIMUnknown       = loss("ssim_unknown", "The SSIM of the result could not be measured.")
-	SSIMBelowTarget   = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
-	ScoreUnknown      = loss("score_unknown", "The {metric} of the result could not be measured.")
-	ScoreBelowTarget  = loss("score_below_target", "The {metric} is {score}, below the target of {target}. For more, choose a CRF below {crf}.")
-	ScenesBelowTarget = loss("scenes_below_target", "Scenes below the target quality: {missed} of {all}. They begin at {times}.")
-	OneCRF            = fact("one_crf", "The video could not be cut into scenes, so all of it has one CRF.")
-	BitrateExceeded   = loss("bitrate_exceeded", "The video needs more than the highest bit rate of {rate} kbit/s, first at {at} s. Choose a lower resolution or quality.")
-	ParamsIgnored     = fact("params_ignored", "The release of {encoder} on a node does not know these parameters, and ignored them: {names}. A newer FFmpeg may have them.")
+	SSIMUnknown        = loss("ssim_unknown", "The SSIM of the result could not be measured.")
+	SSIMBelowTarget    = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
+	ScoreUnknown       = loss("score_unknown", "The {metric} of the result could not be measured.")
+	ScoreBelowTarget   = loss("score_below_target", "The {metric} is {score}, below the target of {target}. For more, choose a CRF below {crf}.")
+	ScenesBelowTarget  = loss("scenes_below_target", "Scenes below the target quality: {missed} of {all}. They begin at {times}.")
+	CeilingLowersScore = loss("ceiling_lowers_score", "The video misses the target quality. For more, raise the highest bit rate.")
+	OneCRF             = fact("one_crf", "The video could not be cut into scenes, so all of it has one CRF.")
+	BitrateExceeded    = loss("bitrate_exceeded", "The video needs more than the highest bit rate of {rate} kbit/s, first at {at} s. Choose a lower resolution or quality.")
+	ParamsIgnored      = fact("params_ignored", "The release of {encoder} on a node does not know these parameters, and ignored them: {names}. A newer FFmpeg may have them.")
 )
 
 // Changes to the audio.

@@ -14,6 +14,8 @@ import (
 type Ceiling struct {
 	Rate, Buffer int // bits/s and bits
 	Start        int // bits that the buffer has before the first frame
+
+	refill int // seconds of the shortest segment or scene
 }
 
 // Ceiling returns the limit that the highest bitrate and the level give the video.
@@ -22,20 +24,19 @@ func (v Video) Ceiling() (c Ceiling, ok bool) {
 	if level, ok := v.ChosenLevel(); ok {
 		c.Rate, c.Buffer = min(cmp.Or(c.Rate, level.Bitrate), level.Bitrate), min(cmp.Or(c.Buffer, level.Buffer), level.Buffer)
 	}
-	c.Start = c.Buffer / 10 * 9
+	c.Start, c.refill = c.Buffer/10*9, 10
+	if v.inScenes {
+		c.refill = 5
+	}
 	return c, c.Rate != 0
 }
-
-// refillSeconds is the shortest segment of a video with a ceiling.
-const refillSeconds = 5
 
 // ForSegment returns the ceiling for the encoder of a segment, so that joined segments stay below c. An encoder may leave its
 // buffer empty, and the next one needs bits for its keyframe. So each gets a smaller buffer and a lower rate, and the
 // player saves the difference for the next.
 func (c Ceiling) ForSegment() Ceiling {
-	const saved = 10 // one in so many bits
-	reserve := min(c.Buffer/4, c.Rate/saved*refillSeconds)
-	return Ceiling{Rate: c.Rate - reserve/refillSeconds, Buffer: c.Buffer - reserve, Start: reserve}
+	reserve := min(c.Buffer/2, c.Rate) // with less to start from, the first seconds of a segment look worse
+	return Ceiling{Rate: c.Rate - reserve/c.refill, Buffer: c.Buffer - reserve, Start: reserve}
 }
 
 // limitedRate returns the frame rate for a video that is faster than MaxFPS, or else 0. It prefers to keep every

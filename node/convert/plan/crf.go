@@ -58,6 +58,19 @@ func Total(parts []Measurement) (sum Measurement) {
 	return sum
 }
 
+// Total is like the function, for the metric of the target. XPSNR takes the mean of the errors, not of their decibels.
+func (v Video) Total(parts []Measurement) Measurement {
+	sum := Total(parts)
+	if v.Metric == ffmpeg.XPSNR && sum.Score != 0 {
+		mean := 0.0
+		for _, m := range parts {
+			mean += math.Pow(10, -m.Score/20) * float64(m.Frames) / float64(sum.Frames)
+		}
+		sum.Score = ffmpeg.Micro(-20 * math.Log10(mean))
+	}
+	return sum
+}
+
 // A crfScale describes the CRF values of an encoder.
 type crfScale struct {
 	least, most, step float64
@@ -153,6 +166,8 @@ func (p Plan) TargetNotes(result Measurement) []note.Note {
 	switch {
 	case !p.SearchesCRF() || score == 0 || v.fidelity(v.Target)-v.fidelity(score) <= math.Log2(tolerated):
 		return nil
+	case v.MaxBitrate != 0:
+		return []note.Note{note.CeilingLowersScore.With()}
 	case v.Metric == ffmpeg.SSIM:
 		return []note.Note{note.SSIMBelowTarget.With(note.Decimal(score, 4), ffmpeg.Number(v.Target), ffmpeg.Number(result.CRF))}
 	}

@@ -212,5 +212,9 @@ func (p Plan) SceneNotes(scenes []Scene) []note.Note {
 	if missed > mostNamed {
 		times = append(times[:mostNamed], "…")
 	}
-	return []note.Note{note.ScenesBelowTarget.With(strconv.Itoa(missed), strconv.Itoa(len(scenes)), strings.Join(times, ", "))}
+	notes := []note.Note{note.ScenesBelowTarget.With(strconv.Itoa(missed), strconv.Itoa(len(scenes)), strings.Join(times, ", "))}
+	if p.Video.MaxBitrate != 0 {
+		notes = append(notes, note.CeilingLowersScore.With())
+	}
+	return notes
 }

@@ -10,6 +10,7 @@ import (
 	"malla/node/convert/plan/plantest"
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -87,5 +88,12 @@ func TestSceneSearchKeepsTheClosestIfNoneReachesTheTarget(t *testing.T) {
 	got := note.Texts(p.SceneNotes([]Scene{{Score: 0.98}, {Start: 3725.5, Score: 0.969}}))
 	if kept != lowest || len(got) != 1 || !plantest.IsReason(got[0], "1:02:05") {
 		t.Errorf("kept the CRF %v instead of %v, with the notes %q", kept, lowest, got)
+	}
+}
+
+func TestScenesThatAreBlackHardlyRaiseTheXPSNR(t *testing.T) {
+	v := Video{VideoSettings: spec.VideoSettings{Metric: ffmpeg.XPSNR}}
+	if got := v.Total([]Measurement{{Frames: 10, Score: 30}, {Frames: 10, Score: ffmpeg.MaxScore}}).Score; math.Abs(got-36.02) > 0.01 {
+		t.Errorf("got %v, want that of half the error", got)
 	}
 }

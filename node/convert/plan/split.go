@@ -82,7 +82,7 @@ func (s splitter) split(rate float64) (Cuts, error) {
 	if !p.Video.PerScene && slices.ContainsFunc(cuts.Segments, func(part media.Segment) bool { return part.Cost > maxSegmentShare*s.cost.film }) {
 		cuts = Cuts{Cost: cuts.Cost}
 		cuts.Whole = fmt.Sprintf("The video has no keyframe to split at for %.0f s.", longestGap(s.index))
-		if _, ok := p.Video.Ceiling(); ok && p.videoSeconds() < 3*refillSeconds {
+		if c, ok := p.Video.Ceiling(); ok && p.videoSeconds() < 5*float64(c.refill) {
 			cuts.Whole = "The video is too short to split it below a highest bit rate."
 		}
 	}
@@ -107,7 +107,7 @@ func (s splitter) longEnough(from, to int) bool {
 	if to-from < MinSegmentFrames || s.index.Loose && to-from < media.LooseMargin {
 		return false
 	}
-	if _, ok := s.plan.Video.Ceiling(); ok && SecondsOf(s.index, media.Segment{From: from, To: to}) < refillSeconds {
+	if c, ok := s.plan.Video.Ceiling(); ok && SecondsOf(s.index, media.Segment{From: from, To: to}) < float64(c.refill) {
 		return false
 	}
 	return s.plan.Video.FPS == 0 || SecondsOf(s.index, media.Segment{From: from, To: to})*s.plan.Video.FPS >= MinSegmentFrames

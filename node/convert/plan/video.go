@@ -18,6 +18,7 @@ type Video struct {
 	MatrixMayChange bool // the colour matrix of the source may change midway, as in broadcasts
 	StretchesText   bool // see [Video.IsStoredShape]
 	InSegments      bool // it is encoded in parts that are joined
+	inScenes        bool // like PerScene, but also for the conversion of one scene
 	dropsCaptions   bool
 	copied          bool
 	firstFrame      float64 // seconds at which the video's first frame would enter the filters
@@ -26,6 +27,7 @@ type Video struct {
 func planVideo(p Plan) Video {
 	v := Video{VideoSettings: p.Request.Video, Container: p.Format.Container}
 	v.MatrixMayChange, v.dropsCaptions = p.Input.Container.IsMPEG(), p.SubtitleLanguages == spec.NoTracks
+	v.inScenes = p.Options.PerScene == spec.On
 	v.Source, _ = p.Input.Video()
 	v.Burned, _ = burnedTrack(p)
 	if p.MustCopyVideo() {

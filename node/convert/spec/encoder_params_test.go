@@ -64,6 +64,8 @@ func TestEncoderSettingsAreRefusedByName(t *testing.T) {
 		{`"audio":"1:codec=flac,bitrate=1M"`, "bitrate does not apply to flac"},
 		{`"audio":"1:codec=mp3,channels=6"`, "channels for mp3: choose one of 1, 2"},
 		{`"audio":"1:default;2:default"`, "only one track can be the default"},
+		{`"audio":"1:codec=copy","from":1`, "a copy cannot be trimmed"},
+		{`"audio":[]`, "must list a track"},
 		{`"audio_codec":"ac3","sample_rate":22050`, "options.sample_rate: choose one of 32000, 44100, 48000"},
 		{`"audio_codec":"flac","size_mb":9`, "options.size_mb: cannot be combined"},
 		{`"subtitle":"1:codec=copy"`, "choose from default, forced"},

@@ -116,7 +116,7 @@ func (row *optionRow) set(o *Options, bounds Option, s string) error {
 func (f Format) notApplicable(name string, o Options) string {
 	codec, _ := f.codec(o.VideoCodec)
 	for _, other := range f.VideoCodecs {
-		if _, ok := option(f.allowed(Options{VideoCodec: other.Name, AudioCodec: o.AudioCodec}), name); ok {
+		if _, ok := option(f.allowed(Options{VideoCodec: other.Name, AudioCodec: o.AudioCodec}), name); ok && !other.Lossless {
 			return fmt.Sprintf("does not apply to the codec %s; omit it or choose another video_codec", codec.Name)
 		}
 	}

@@ -72,8 +72,13 @@ func (s trackSyntax) canonical(text string) (string, error) {
 }
 
 func (s trackSyntax) parse(text string) (tracks []trackText, err error) {
-	if list := []string{}; json.Unmarshal([]byte(text), &list) == nil {
-		text = strings.Join(list, ";")
+	if list := []json.RawMessage{}; strings.HasPrefix(text, "[") && json.Unmarshal([]byte(text), &list) == nil {
+		if text = ""; len(list) == 0 {
+			return nil, errors.New("must list a track; to keep none, set audio_languages or subtitle_languages to none")
+		}
+		for _, one := range list {
+			text += plainText(one) + ";" // a request has at most [maxOptions] bytes
+		}
 	}
 	defaults := 0
 	for one := range strings.SplitSeq(text, ";") {
@@ -172,6 +177,10 @@ func (r *Request) resolveTracks(audio, subtitles string) error {
 		}
 		r.AudioTracks = append(r.AudioTracks, track)
 	}
+	first := slices.IndexFunc(sounds, func(t trackText) bool { return t.settings["default"] != off })
+	if first >= 0 && !slices.ContainsFunc(r.AudioTracks, func(t AudioTrack) bool { return t.Default }) {
+		r.AudioTracks[first].Default = true
+	}
 	return nil
 }
 
@@ -189,6 +198,8 @@ func (r Request) audioTrack(t trackText) (AudioTrack, error) {
 		return track, errors.New("a copy cannot have other settings; omit them or choose a codec")
 	case track.Copy && r.SizeMB != 0:
 		return track, errors.New("a copy cannot be combined with size_mb; choose a codec")
+	case track.Copy && (r.From != 0 || r.To != 0):
+		return track, errors.New("a copy cannot be trimmed; choose a codec")
 	case track.Copy:
 		track.Settings = AudioSettings{Codec: r.Audio.Codec}
 		return track, nil

@@ -41,7 +41,7 @@ func (w *Worker) findings(t *taskRun) findings {
 		f.Segments = append(f.Segments, plan.Share{Complexity: complexity[k.From], CRF: k.Measured.CRF, Bytes: k.Measured.Bytes})
 	}
 	for _, round := range rounds {
-		if sum := plan.Total(round); sum.Frames > 0 {
+		if sum := t.asked.Video.Total(round); sum.Frames > 0 {
 			f.Rounds = append(f.Rounds, sum)
 		}
 	}
@@ -49,12 +49,12 @@ func (w *Worker) findings(t *taskRun) findings {
 }
 
 // total adds up the finished segments.
-func (f findings) total() plan.Measurement {
+func (f findings) total(v plan.Video) plan.Measurement {
 	var parts []plan.Measurement
 	for _, k := range f.segments {
 		parts = append(parts, plan.Measurement(k.Measured))
 	}
-	return plan.Total(parts)
+	return v.Total(parts)
 }
 
 // qualityNotes returns the notes about a finished result that misses its target.
@@ -79,7 +79,7 @@ func (w *Worker) chooseCRF(ctx context.Context, t *taskRun) error {
 	case t.asked.SearchesCRF():
 		f := w.findings(t)
 		crf, _ := t.asked.NextCRF(f.Rounds)
-		if so := f.total(); t.asked.Video.PerScene && so.Frames > 0 { // where the search for each scene starts
+		if so := f.total(t.asked.Video); t.asked.Video.PerScene && so.Frames > 0 { // where the search for each scene starts
 			crf = so.CRF
 		}
 		t.plan = t.asked.With(t.asked.AtCRF(crf))
@@ -173,7 +173,7 @@ func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement 
 	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
 		return plan.Measurement{}
 	case t.task.Kind == state.Assembly:
-		return w.findings(t).total()
+		return w.findings(t).total(t.asked.Video)
 	case t.job.Estimate:
 		return report.Typical(t.plan.Request)
 	}

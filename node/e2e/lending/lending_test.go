@@ -14,6 +14,8 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/e2e"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
@@ -251,4 +253,22 @@ func TestLendingWorksThroughAReverseProxy(t *testing.T) {
 	if lines := laptop.Logged("converting for a mesh", proxy); len(lines) != 1 {
 		t.Errorf("got %q, want one connection, through the proxy", laptop.Logged("converting for a mesh"))
 	}
+}
+
+func TestLendingGivesEachSceneItsCRF(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	const scenes = "testsrc=s=160x96:d=2,gblur=sigma=3,format=yuv420p[a];testsrc2=s=160x96:d=2,noise=c0s=12:c0f=t[b];[a][b]concat"
+	film := mediatest.Read(t, ffmpegtest.Make(t, "film.mp4", "-f", "lavfi", "-i", scenes, "-preset", "superfast", "-crf", "8"))
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Slots = -1 })
+		admin := m.Node(0).Admin()
+		lend(t, m, admin)
+		e2e.Upload(t, admin, "film.mp4", film)
+		job := e2e.WaitJob(t, admin, convert(t, admin, "film.mp4", "mp4", `{"preset": "veryfast", "target_ssim": 0.96, "per_scene": true}`))
+		if job.Status != httpapi.Completed || len(job.Scenes) != 2 || job.Scenes[0].CRF < job.Scenes[1].CRF+4 ||
+			!slices.ContainsFunc(job.Tasks, func(k api.Task) bool { return k.Kind == "segment" && k.Node == "node2" }) {
+			t.Errorf("got %+v, want an easy and a hard scene from node2", job)
+		}
+	})
 }

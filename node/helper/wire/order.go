@@ -149,8 +149,8 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 		Wall: within(r.Run.Wall, longest), CPU: within(r.Run.CPU, longest), PeakRSS: within(r.Run.PeakRSS, mostMemory), Log: ffmpeg.LogText(r.Run.Log),
 	}
 	report.Score = within(r.Score, ffmpeg.MaxScore)
-	for _, s := range r.Scenes {
-		const worstCRF = 63
+	const worstCRF, mostScenes = 63, 2000
+	for _, s := range r.Scenes[:min(len(r.Scenes), mostScenes)] {
 		report.Scenes = append(report.Scenes, plan.Scene{Start: within(s.Start, longest.Seconds()), Frames: within(s.Frames, mostFrames),
 			CRF: within(s.CRF, worstCRF), Bytes: within(s.Bytes, maxBytes), Score: within(s.Score, ffmpeg.MaxScore)})
 	}
