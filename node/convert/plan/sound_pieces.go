@@ -125,8 +125,8 @@ func (p Plan) SoundFollowsUpload(receiver int, slots []int) bool {
 
 // AllowsSoundPieces reports whether the encoded audio tracks can be joined from pieces.
 func (p Plan) AllowsSoundPieces() bool {
-	return p.ReadsExtract() && len(p.PiecedSounds(p.Tracks)) > 0 &&
-		(p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
+	inAAC := len(p.PiecedSounds(p.Tracks)) > 0 || p.Audio.listed == nil && p.Audio.Codec.Encoder == spec.AAC.Encoder
+	return p.ReadsExtract() && inAAC && (p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
 		p.SizeMB == 0 && !p.MeasuresLoudness(p.Tracks) && p.RecordingEnd() == 0 && len(p.Findings.Mended) == 0 &&
 		!slices.ContainsFunc(p.Tracks.Sounds(), func(sound media.Stream) bool { return sound.Merged > 0 })
 }
