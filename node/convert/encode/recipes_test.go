@@ -144,6 +144,7 @@ func TestRecipesOfOtherTools(t *testing.T) {
 			audio: "dts,48000,2,1", subtitles: "subrip,0,0 subrip,0,1", settings: "crf=12.0"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "HandBrake_HQ_1080p30_Surround", "HandBrake_H.265_MKV_1080p30", "Av1an_with_two_audio_codecs", "Tdarr_CleanAudio")
 			t.Parallel()
 			paths, _ := wholeAndSplit(t, requested(t, discFilm(t, row.rate, 3), row.format, row.options))
 			for how, path := range paths {
@@ -201,7 +202,7 @@ func TestAudioCodecsWorkInEveryFormatThatOffersThem(t *testing.T) {
 					continue
 				}
 				t.Run(f.Name+" "+codec, func(t *testing.T) {
-					suite.LongExcept(t, "mp4_flac", "mkv_eac3", "mp4_opus", "ogg_opus")
+					suite.LongExcept(t, "mp4_flac", "ogg_opus")
 					t.Parallel()
 					p := requested(t, discFilm(t, "24", 2), f.Name, `{"audio_codec":"`+codec+`"}`)
 					paths := map[string]string{"whole": p.Output}

@@ -110,7 +110,7 @@ func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {
 		set("video_codec", "copy"), absent("#convert-option-crf"), set("video_codec", "av1"),
 		present("#convert-option-film_grain"), set("video_codec", "libx264"), absent("#convert-option-film_grain"))
 	do(t, page, "name a file in a parameter", set("target_ssim", "0.95"), set("per_scene", "true"), set("audio", "1:codec=flac; 1:codec=copy"),
-		set("encoder_params", "stats=log"), click("#convert-submit"), visible("#convert-error"))
+		set("preset", "ultrafast"), set("resolution", "240p"), set("encoder_params", "stats=log"), click("#convert-submit"), visible("#convert-error"))
 	becomes(t, page, "the error names it", `String(document.querySelector('#convert-error').textContent.includes('stats'))`, "true")
 	do(t, page, "correct it", set("encoder_params", "aq-mode=3"), click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
 		visible(`#jobs [data-status="completed"]`))
