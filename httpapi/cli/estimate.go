@@ -34,7 +34,9 @@ func qualityText(j api.Job) string {
 	if len(j.Scenes) > 1 {
 		byCRF := func(a, b api.Scene) int { return cmp.Compare(a.CRF, b.CRF) }
 		least, most := slices.MinFunc(j.Scenes, byCRF).CRF, slices.MaxFunc(j.Scenes, byCRF).CRF
-		words, crf = append(words, fmt.Sprintf("CRF %.3g to %.3g in %d scenes", least, most, len(j.Scenes))), 0
+		if least != most {
+			words, crf = append(words, fmt.Sprintf("CRF %.3g to %.3g in %d scenes", least, most, len(j.Scenes))), 0
+		}
 	}
 	if crf != 0 {
 		words = append(words, fmt.Sprintf("CRF %.3g", crf))

@@ -36,8 +36,8 @@ func audioTrackArgs(a attempt, at string, sound media.Stream) []string {
 	a.plan.Audio = a.plan.Audio.For(sound)
 	codec := a.plan.Audio.Codec
 	args := []string{"-c" + at, codec.Encoder}
-	if codec.Encoder == spec.FLAC.Encoder && a.plan.Format.Container == media.MOV && a.plan.Audio.BitDepth == 0 && sound.SampleFormat() != media.Samples16 {
-		args = append(args, "-bits_per_raw_sample"+at, "24") // -strict would let FFmpeg write 32, which few programs can decode
+	if codec.Encoder == spec.FLAC.Encoder && a.plan.Format.Container == media.MOV && a.plan.Audio.BitDepth == 0 {
+		args = append(args, "-bits_per_raw_sample"+at, "24") // at most; -strict would let FFmpeg write 32, which few programs can decode
 	}
 	switch {
 	case a.plan.Audio.Bitrate != 0:

@@ -43,6 +43,7 @@ func chosenParams(v plan.Video) (params string) {
 	case limited && svt:
 		add("mbr", c.Rate/1000)
 		add("mbr-overshoot-pct", 0)
+		add("min-qp", 1) // below it, newer releases write frames that cannot be decoded
 	case limited:
 		add("vbv-maxrate", c.Rate/1000)
 		add("vbv-bufsize", c.Buffer/1000)

@@ -80,7 +80,9 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		return err
 	}
 	if a.scores() {
-		p.score(ctx, a)
+		if err := p.score(ctx, a); err != nil {
+			return err
+		}
 	}
 	if err := p.encoder.checkFonts(ctx, a, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}, &p.report); err != nil {
 		return err

@@ -369,3 +369,14 @@ func TestAudioCopyWithAGapCanBeJoined(t *testing.T) {
 		}
 	}
 }
+
+func TestCeilingAtTheLowestCRFGivesAV1ThatDecodes(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=2,gblur=sigma=2 -preset ultrafast")...)
+	p := requested(t, in, "mkv", `{"video_codec":"av1","preset":11,"crf":1,"max_bitrate":"100k"}`)
+	convert(t, ffmpegtest.Runner(t), p)
+	if said, err := ffmpegtest.Command(t, "-v", "error", "-i", p.Output, "-f", "null", "-").CombinedOutput(); err != nil || len(said) > 0 {
+		t.Errorf("got %v: %.300s", err, said)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
@@ -21,8 +22,8 @@ type scoring struct {
 }
 
 // score compares the video in the output with the frames that its encoder got, and adds the result to
-// report. A failure only adds a note, because the video is still good.
-func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Report) {
+// report. A failure only adds a note, unless it shows that the video cannot be decoded.
+func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Report) error {
 	key := a.Output + ".key"
 	defer os.Remove(key)
 	m := e.invocation(a, nil)
@@ -31,6 +32,9 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	scored, stderr, err := e.runner.Run(ctx, m, s.progress)
 	report.Scoring += scored.Wall
 	report.CPU += scored.CPU
+	if err == nil && strings.Contains(stderr, "[error]") && scored.Frames < report.Frames*9/10 {
+		return &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The encoder wrote a video that cannot be decoded. Choose other settings.", Log: scored.Log}
+	}
 	metric := a.plan.Video.Metric
 	score, unknown := &report.Score, note.ScoreUnknown.With(metric.Label())
 	if metric == ffmpeg.SSIM {
@@ -43,6 +47,7 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	if st, err := os.Stat(key); err == nil {
 		report.KeyBytes = st.Size()
 	}
+	return nil
 }
 
 // UnscoredError returns the error for a search that cannot go on without a score.
@@ -120,7 +125,7 @@ func whileScoring(progress func(ffmpeg.Progress)) (encoding, scoring func(ffmpeg
 }
 
 // score measures the video of a conversion in one piece.
-func (p *passes) score(ctx context.Context, a attempt) {
+func (p *passes) score(ctx context.Context, a attempt) error {
 	args := outputArgs(a.onlyVideo())
 	args = args[:slices.Index(args, "-fs")] // the rest is for the muxer
 	if a.plan.Format.Container == media.MOV && !slices.Contains(args, ffmpeg.FPSModeFlag) {
@@ -128,7 +133,7 @@ func (p *passes) score(ctx context.Context, a attempt) {
 	}
 	m := p.encoder.invocation(a, append(args, "-f", "null", "-"))
 	m.Dir, m.Duration = p.dir, a.plan.Duration()
-	p.encoder.score(ctx, a, scoring{m, a.plan.Format.Container, p.scoring}, &p.report)
+	return p.encoder.score(ctx, a, scoring{m, a.plan.Format.Container, p.scoring}, &p.report)
 }
 
 // scores reports whether the quality of the video is measured.

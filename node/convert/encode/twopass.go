@@ -98,7 +98,7 @@ func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invoca
 	report.Result, err = e.runner.Produce(ctx, m, progress)
 	report.CPU, report.Wall = report.CPU+first.CPU, report.Wall+first.Wall
 	if err == nil && a.scores() {
-		e.score(ctx, a, score, &report)
+		err = e.score(ctx, a, score, &report)
 	}
 	return report, err
 }

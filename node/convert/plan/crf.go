@@ -125,6 +125,21 @@ func (c curve) solve(log, usual float64) (crf, halving float64) {
 	return near.crf + (near.log-log)*halving, halving
 }
 
+// peak returns the CRF with the highest point, and the next lower one. stuck means that there is such a one, and that no point
+// reaches log. Under a ceiling, too low a CRF makes a video worse.
+func (c curve) peak(log float64) (crf, lower float64, stuck bool) {
+	if len(c) == 0 {
+		return 0, 0, false
+	}
+	best := slices.MaxFunc(c, func(a, b point) int { return cmp.Compare(a.log, b.log) })
+	for _, p := range c {
+		if p.crf < best.crf {
+			lower = max(lower, p.crf)
+		}
+	}
+	return best.crf, lower, lower != 0 && best.log < log
+}
+
 // NextCRF returns the CRF at which the video should reach its score, size or bitrate, given the totals of
 // the rounds of samples so far. settled means that another round would add little.
 func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
@@ -138,7 +153,9 @@ func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
 			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*timesRound(p, m)))})
 		}
 	}
-	switch {
+	switch best, _, stuck := c.peak(fidelity(p.Video.Target)); {
+	case p.SearchesCRF() && stuck && p.Video.MaxBitrate != 0:
+		return best, true
 	case p.SearchesCRF() && c == nil:
 		crf = scale.guess(fidelity(usualScores[p.Video.Metric]) - fidelity(p.Video.Target))
 	case p.SearchesCRF():

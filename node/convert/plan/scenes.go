@@ -141,6 +141,9 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 		_, usual = s.probes.solve(target, usual)
 	}
 	crf, _ := s.finals.solve(target+safety/2*float64(len(s.finals)), usual)
+	if best, lower, stuck := s.finals.peak(target); stuck && v.MaxBitrate != 0 {
+		crf = (best + lower) / 2
+	}
 	crf = scale.nearest(crf)
 	tolerated := 2 * farOff
 	if !probes && len(s.finals) == 1 { // it was only a probe
