@@ -207,8 +207,14 @@ export const messages = {
     'puedes tener como máximo {1} conversiones en cola o en curso: espera a que termine una, o cancélala',
   'no node of this mesh has a hardware encoder for this codec: omit this option':
     'ningún nodo tiene un codificador por hardware para este códec: quita esta opción',
-  'needs a software encoder; omit it or encoder': 'necesita un codificador por software: quita una de las dos opciones',
-  'cannot be 10 with a profile or a hardware encoder; omit one of them': 'no puede ser 10 con un perfil o un codificador por hardware: quita uno de ellos',
+  'needs a software encoder; omit it or options.encoder': 'necesita un codificador por software: quita una de las dos opciones',
+  'cannot be 10 with a profile or a hardware encoder for H.264; omit one of them':
+    'no puede ser 10 con un perfil o un codificador por hardware para H.264: quita uno de ellos',
+  'cannot be combined with the video_codec copy; omit one of them': 'no se puede usar al conservar el vídeo original: quita una de las dos opciones',
+  'needs a target; add target_ssim, target_vmaf or target_xpsnr': 'necesita una calidad objetivo: añade una de SSIM, VMAF o XPSNR',
+  'only one track can be the default': 'solo una pista puede ser la predeterminada',
+  '%s is not a parameter of %s that malla knows; omit it, or choose from %s': 'malla no conoce {1} como parámetro de {2}: quítalo, o elige entre {3}',
+  '%s cannot hold track %s (%s); choose mkv, or use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',
   'must be later than from': 'debe ser posterior al inicio',
   'the file has no subtitle track; omit this option': 'el archivo no tiene subtítulos: quita esta opción',
   'the file has no such subtitle track; choose one of %s': 'el archivo no tiene esos subtítulos: elige entre {1}',
