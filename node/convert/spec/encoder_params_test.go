@@ -54,6 +54,7 @@ func TestEncoderSettingsAreRefusedByName(t *testing.T) {
 		{`"video_codec":"hevc","tune":"film"`, "options.tune: choose one of animation"},
 		{`"preset":"phone"`, "purpose takes presets"},
 		{`"preset":5`, "options.preset: choose one of ultrafast"},
+		{`"video_codec":"av1","max_bitrate":"1M","encoder_params":"aq-mode=0"`, "with aq-mode=0"},
 		{`"per_scene":true`, "options.per_scene: needs a target"},
 		{`"max_bitrate":"1M","video_bitrate":"2M"`, "options.max_bitrate: must be at least"},
 		{`"video_codec":"copy","crf":20`, "options.crf: does not apply to the codec copy"},

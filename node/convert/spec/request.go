@@ -188,7 +188,10 @@ func (r *Request) checkEncoderSettings() error {
 		}
 	}
 	limited, lossless := v.MaxBitrate != 0 || v.Level != "", v.Codec.Name == X264.Name && r.Options.CRF != nil && v.CRF == 0
+	adaptive, chosen := v.Param("aq-mode")
 	switch {
+	case limited && v.Codec.Name == SVTAV1.Name && chosen && adaptive == 0:
+		return &OptionError{Field: "options.encoder_params", Reason: "with aq-mode=0, SVT-AV1 keeps no level or max_bitrate; omit one of them"}
 	case v.PerScene && !r.SearchesCRF():
 		return &OptionError{Field: "options.per_scene", Reason: "needs a target; add target_ssim, target_vmaf or target_xpsnr"}
 	case v.MaxBitrate != 0 && v.MaxBitrate < v.Bitrate:
