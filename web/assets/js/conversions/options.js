@@ -74,7 +74,8 @@ function makeSlider(option, id, fallback) {
 // makeInput creates a plain input, for numbers without a default, times, and unknown option types.
 function makeInput(option, id, fallback) {
   const number = option.type in steps;
-  const input = h('input', { class: 'input', id, name: option.name, autocomplete: 'off', inputMode: number ? 'decimal' : 'text', placeholder: option.type === 'time' ? '0:00:00' : unsetText(option.name) });
+  const placeholder = option.type === 'time' ? '0:00:00' : unsetText(option.name);
+  const input = h('input', { class: 'input', id, name: option.name, autocomplete: 'off', inputMode: number ? 'decimal' : 'text', placeholder });
   if (number) Object.assign(input, { type: 'number', step: option.type === 'number' ? 'any' : '1', min: option.min ?? '', max: option.max ?? '' });
   input.value = fallback;
   const unit = optionUnit(option.name);
