@@ -9,11 +9,10 @@ import { ask } from '../router.js';
 import { ago, bytes, dateTime, decimal, percent, span } from '../format.js';
 import { kindOf } from './formats.js';
 import { t, tn } from '../i18n.js';
-import { openJob } from './jobdetails.js';
-import { cancel, jobs, loadStats, outputAction, retry, setPriority, stats, wanted } from './jobs.js';
+import { Actions } from './jobactions.js';
+import { jobs, loadStats, stats, wanted } from './jobs.js';
 import { failureText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
 import { Button, Empty, icon, Select } from '../ui/components.js';
-import { offered } from './priority.js';
 import { Rows } from '../ui/virtuallist.js';
 import { Spread } from './lanes.js';
 import { minute } from '../state.js';
@@ -119,25 +118,4 @@ function Marks({ job }) {
   if (job.reused) marks.push(['good', t('jobs.reused')]);
   if (job.redone_reason) marks.push(['warn', t('jobs.redone')]);
   return marks.length > 0 && h('div', { class: 'job-marks' }, marks.map(([look, text]) => h('span', { key: text, class: `badge ${look}` }, text)));
-}
-
-/** @param {{job: Job}} props */
-function Actions({ job }) {
-  const output = job.status === 'completed' && job.output_file;
-  const over = isOver(job);
-  return h('div', { class: 'job-actions' },
-    output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
-      key: action, icon: action, action, class: 'compact', run: () => outputAction.emit(action, job),
-    }, t(text))),
-    job.status === 'failed' &&
-      !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
-    !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),
-    h(Button, {
-      key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }),
-      run: () => openJob(job),
-    }, t('jobs.details')),
-    !over && job.priority && h(Select, {
-      key: 'priority', class: 'job-priority', label: t('priority.label'), value: job.priority, choices: offered(job.priority),
-      text: (name) => t('priority.' + name), choose: (name) => setPriority(job, name),
-    }));
 }

@@ -1,22 +1,16 @@
 // The Convert dialog. Its presets (purposes), formats and options all come from the API.
 
 import * as api from '../api.js';
-import { channel } from '../channel.js';
 import { byId, h, setText, showMessage } from '../ui/dom.js';
 import { busy, toast } from '../ui/frame.js';
 import { formatText, known, learn, optionText, purposeText } from './formats.js';
 import { onLanguage, t, tn } from '../i18n.js';
 import { extension } from '../media.js';
-import { refusalText } from '../nodetext.js';
 import { makeField, valueText } from './options.js';
 import { remember, remembered } from '../prefs.js';
 import { loadPresets, openSavePreset, presets } from './presets.js';
 import { showPriorities } from './priority.js';
-
-/** Emitted when conversions have been accepted, with the ids of the jobs and of their files. */
-export const converted = channel();
-
-const most = 500; // files per API call
+import { converted, convertMany } from './submit.js';
 
 let items = []; // to be converted
 let purpose = null; // the chosen preset; null for custom settings
@@ -196,31 +190,6 @@ async function convertOne(ask) {
   byId('convert-dialog').close();
   toast(t(answer.assigned_worker ? 'convert.acceptedOn' : 'convert.accepted', { name: item.name, format: ask.output_format.toUpperCase(), node: answer.assigned_worker }), 'good');
   converted.emit([answer.job_id], [item.id]);
-}
-
-/**
- * Requests the conversion of many items. Never rejects: wrong is the last error that refused a whole request.
- * @returns {Promise<{refused: {item: {id: string, name: string}, why: string}[], wrong: Error | null}>}
- */
-export async function convertMany(all, ask) {
-  const [refused, accepted, files] = [[], [], []];
-  let wrong = null;
-  for (let from = 0; from < all.length; from += most) {
-    const part = all.slice(from, from + most);
-    try {
-      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask });
-      jobs.forEach((job, i) => {
-        if (job.error) return refused.push({ item: part[i], why: refusalText(job.error) });
-        accepted.push(job.job_id);
-        return files.push(part[i].id);
-      });
-    } catch (error) {
-      wrong = error;
-      refused.push(...part.map((item) => ({ item, why: error.message })));
-    }
-  }
-  if (accepted.length) converted.emit(accepted, files);
-  return { refused, wrong };
 }
 
 // convertAll submits all items. Rejected ones stay in the dialog with the reason, so that the user can try other settings.

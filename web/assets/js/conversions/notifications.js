@@ -2,7 +2,7 @@
 // Says when conversions that were started on this page have ended, if the Conversions view is not shown.
 
 import { effect, untracked } from '../../vendor/preact/signals.js';
-import { converted } from './convert.js';
+import { converted } from './submit.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { jobs, outputAction } from './jobs.js';

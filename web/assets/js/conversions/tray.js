@@ -9,13 +9,14 @@ import { h } from '../../vendor/preact/preact.js';
 import { signal } from '../../vendor/preact/signals.js';
 import { calm } from '../channel.js';
 import { Button, icon } from '../ui/components.js';
-import { converted, convertMany, openConvert } from './convert.js';
+import { openConvert } from './convert.js';
 import { formatText, kindOf, known, learn, purposeText } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { mediaGone } from '../media.js';
 import { loadPresets, presetFacts, presets } from './presets.js';
 import { view } from '../router.js';
+import { converted, convertMany } from './submit.js';
 import { queued, states } from '../uploads/uploads.js';
 
 /** @typedef {import('../uploads/uploads.js').Upload} Upload */

@@ -1,6 +1,7 @@
 // @ts-check
 // English. Keys are the same as in es.js; a test compares them.
 import automation from './en-automation.js';
+import convert from './en-convert.js';
 import dashboard from './en-dashboard.js';
 import home from './en-home.js';
 import guide from './en-guide.js';
@@ -8,14 +9,17 @@ import links from './en-links.js';
 import pages from './en-pages.js';
 import people from './en-people.js';
 import player from './en-player.js';
+import progress from './en-progress.js';
 import settings from './en-settings.js';
 import tasks from './en-tasks.js';
 import trash from './en-trash.js';
+import tray from './en-tray.js';
 import favourites from './en-favourites.js';
 import zones from './en-zones.js';
 
 export default {
   ...automation,
+  ...convert,
   ...dashboard,
   ...home,
   ...guide,
@@ -23,9 +27,11 @@ export default {
   ...pages,
   ...people,
   ...player,
+  ...progress,
   ...settings,
   ...tasks,
   ...trash,
+  ...tray,
   ...favourites,
   ...zones,
   'nav.skip': 'Skip to content',

@@ -2,6 +2,7 @@
 // Spanish. Keys are the same as in en.js; a test compares them.
 import formats from './es-formats.js';
 import automation from './es-automation.js';
+import convert from './es-convert.js';
 import dashboard from './es-dashboard.js';
 import home from './es-home.js';
 import guide from './es-guide.js';
@@ -9,9 +10,11 @@ import links from './es-links.js';
 import pages from './es-pages.js';
 import people from './es-people.js';
 import player from './es-player.js';
+import progress from './es-progress.js';
 import settings from './es-settings.js';
 import tasks from './es-tasks.js';
 import trash from './es-trash.js';
+import tray from './es-tray.js';
 import favourites from './es-favourites.js';
 import zones from './es-zones.js';
 
@@ -21,6 +24,7 @@ export { notes, tracks } from './notes-es.js';
 export default {
   ...formats,
   ...automation,
+  ...convert,
   ...dashboard,
   ...home,
   ...guide,
@@ -28,9 +32,11 @@ export default {
   ...pages,
   ...people,
   ...player,
+  ...progress,
   ...settings,
   ...tasks,
   ...trash,
+  ...tray,
   ...favourites,
   ...zones,
   'nav.skip': 'Saltar al contenido',

@@ -7,7 +7,8 @@
 import { useLayoutEffect, useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { collect, edit, playCollection, remove, save } from './actions.js';
-import { converted, openConvert } from '../conversions/convert.js';
+import { openConvert } from '../conversions/convert.js';
+import { converted } from '../conversions/submit.js';
 import { confirmed } from '../ui/dialog.js';
 import { openToOthers } from '../sharing/grants.js';
 import { t, tn } from '../i18n.js';

@@ -1,0 +1,33 @@
+// @ts-check
+// The buttons of a job in the list.
+
+import { h } from '../../vendor/preact/preact.js';
+import { Button, Select } from '../ui/components.js';
+import { t } from '../i18n.js';
+import { openJob } from './jobdetails.js';
+import { cancel, outputAction, retry, setPriority } from './jobs.js';
+import { isOver } from './jobtext.js';
+import { offered } from './priority.js';
+
+/** @typedef {import('./jobs.js').Job} Job */
+
+/** @param {{job: Job}} props */
+export function Actions({ job }) {
+  const output = job.status === 'completed' && job.output_file;
+  const over = isOver(job);
+  return h('div', { class: 'job-actions' },
+    output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
+      key: action, icon: action, action, class: 'compact', run: () => outputAction.emit(action, job),
+    }, t(text))),
+    job.status === 'failed' &&
+      !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
+    !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),
+    h(Button, {
+      key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }),
+      run: () => openJob(job),
+    }, t('jobs.details')),
+    !over && job.priority && h(Select, {
+      key: 'priority', class: 'job-priority', label: t('priority.label'), value: job.priority, choices: offered(job.priority),
+      text: (name) => t('priority.' + name), choose: (name) => setPriority(job, name),
+    }));
+}

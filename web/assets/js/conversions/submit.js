@@ -1,0 +1,54 @@
+// @ts-check
+// Sends conversion requests.
+
+import * as api from '../api.js';
+import { channel } from '../channel.js';
+import { refusalText } from '../nodetext.js';
+
+/**
+ * A file to convert.
+ * @typedef {object} Input
+ * @property {string} id
+ * @property {string} name
+ * @property {string} kind audio or video
+ * @property {boolean} [temporary] it is not in the library
+ */
+
+/** Emitted when conversions have been accepted, with the ids of the jobs and of their files. */
+export const converted = channel();
+
+const most = 500; // files per API call
+
+/**
+ * Requests the conversion of some files. Never rejects: wrong is the last error that refused a whole request.
+ * @param {Input[]} all
+ * @param {object | undefined} ask the body of POST /convert, without the input
+ */
+export async function convertMany(all, ask) {
+  /** @type {{item: Input, why: string}[]} */
+  const refused = [];
+  /** @type {[string[], string[]]} */
+  const [accepted, files] = [[], []];
+  /** @type {(Error & {body?: {field?: string}}) | null} */
+  let wrong = null;
+  for (let from = 0; from < all.length; from += most) {
+    const part = all.slice(from, from + most);
+    try {
+      /** @type {{jobs: {job_id: string, error?: string}[]}} */
+      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask });
+      for (const [i, job] of jobs.entries()) {
+        if (job.error) {
+          refused.push({ item: part[i], why: refusalText(job.error) });
+          continue;
+        }
+        accepted.push(job.job_id);
+        files.push(part[i].id);
+      }
+    } catch (error) {
+      wrong = error;
+      refused.push(...part.map((item) => ({ item, why: error.message })));
+    }
+  }
+  if (accepted.length) converted.emit(accepted, files);
+  return { refused, wrong };
+}

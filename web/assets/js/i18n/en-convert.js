@@ -1,0 +1,4 @@
+// @ts-check
+// English texts for the Convert view and dialog.
+export default {
+};

@@ -1,0 +1,4 @@
+// @ts-check
+// English texts for the progress and the results of jobs.
+export default {
+};

@@ -1,0 +1,4 @@
+// @ts-check
+// English texts for dropped files and batches.
+export default {
+};

@@ -1,0 +1,4 @@
+// @ts-check
+// Spanish texts for the progress and the results of jobs.
+export default {
+};

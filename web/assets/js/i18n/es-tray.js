@@ -1,0 +1,4 @@
+// @ts-check
+// Spanish texts for dropped files and batches.
+export default {
+};
