@@ -50,6 +50,10 @@ type Job struct {
 	Notes          []string        `json:"notes,omitempty"`         // what the output could not preserve from the input
 	Tasks          []Task          `json:"tasks,omitempty"`         // included only when a single job is requested
 
+	FPS          float64 `json:"fps,omitzero"`                 // frames converted per second, by all nodes together, while the job runs
+	ExpectedSize int64   `json:"expected_size_bytes,omitzero"` // of the output, while the job runs, from the part that is converted
+	TimeSaved    float64 `json:"time_saved_seconds,omitzero"`  // by a completed job that ran on several nodes, against the fastest of them alone; an estimate
+
 	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
 	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
@@ -117,6 +121,10 @@ type Task struct {
 	Size       int64     `json:"size_bytes,omitzero"`   // of such a segment
 	Score      float64   `json:"score,omitzero"`        // of such a segment, in the job's metric
 	Attempts   []Attempt `json:"attempts"`              // unsuccessful attempts
+
+	Segment int     `json:"segment,omitzero"`        // number among the job's segments, starting at 1
+	Start   float64 `json:"start_seconds,omitzero"`  // of a segment, in the result; omitted if 0
+	Length  float64 `json:"length_seconds,omitzero"` // of a segment
 }
 
 // Attempt is an unsuccessful attempt to run a task.
