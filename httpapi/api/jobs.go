@@ -278,7 +278,8 @@ type FormatOption struct {
 // OptionText describes an option in English, for all formats that have it.
 type OptionText struct {
 	Name    string            `json:"name"`
-	Type    string            `json:"type"` // as in [FormatOption]
+	Type    string            `json:"type"`            // as in [FormatOption]
+	Group   string            `json:"group,omitempty"` // video, picture, audio, subtitles, trim or expert
 	Label   string            `json:"label"`
 	Hint    string            `json:"hint,omitempty"`    // what the option is for
 	Unit    string            `json:"unit,omitempty"`    // unit of a numeric value

@@ -19,6 +19,7 @@ type Option struct {
 	Min     float64  `json:"min"`              // of a number; of a bitrate in bits/s; of a time in seconds
 	Max     float64  `json:"max"`              // of a number; of a bitrate in bits/s; of a time in seconds
 	Values  []string `json:"values,omitempty"` // of a choice
+	Group   string   `json:"group"`            // the heading under which forms and help show it
 
 	// Texts for users, in English.
 	Label   string            `json:"label"`
@@ -27,6 +28,16 @@ type Option struct {
 	Example string            `json:"example,omitempty"` // of a value, where there is no default
 	Meaning map[string]string `json:"meaning,omitempty"` // explanations of values that are not obvious
 }
+
+// Values of [Option.Group].
+const (
+	VideoGroup    = "video"
+	PictureGroup  = "picture"
+	AudioGroup    = "audio"
+	SubtitleGroup = "subtitles"
+	TrimGroup     = "trim"
+	ExpertGroup   = "expert"
+)
 
 // AllOptions returns the options of all formats. The caller may modify the slice, but not what its
 // elements refer to.

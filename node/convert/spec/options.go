@@ -109,7 +109,7 @@ func attachesFiles(f Format, _ VideoCodec) bool { return f.Caps.Files[media.AnyF
 // because it determines which others apply.
 var optionTable = []optionRow{
 	{
-		Option: Option{Name: "video_codec", Type: "choice",
+		Option: Option{Name: "video_codec", Type: "choice", Group: VideoGroup,
 			Label: "Video codec", Example: "hevc", Meaning: map[string]string{CopyCodec: "keep the original"}},
 		choice:     func(o *Options) any { return &o.VideoCodec },
 		setting:    func(r *Request) any { return nil },
@@ -117,7 +117,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "audio_codec", Type: "choice",
+		Option: Option{Name: "audio_codec", Type: "choice", Group: AudioGroup,
 			Label: "Audio codec", Hint: "A copy keeps the full quality, and so do FLAC and ALAC", Example: CopyCodec,
 			Meaning: map[string]string{CopyCodec: "keep the original"}},
 		choice:     func(o *Options) any { return &o.AudioCodec },
@@ -127,7 +127,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "bitrate", Type: "bitrate", Default: "192k",
+		Option: Option{Name: "bitrate", Type: "bitrate", Group: AudioGroup, Default: "192k",
 			Label: "Bit rate", Hint: "Higher sounds better and makes larger files"},
 		choice:     func(o *Options) any { return &o.Bitrate },
 		setting:    func(r *Request) any { return &r.Audio.Bitrate },
@@ -135,7 +135,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "compression", Type: "integer", Default: strconv.Itoa(flacCompression), Max: 12,
+		Option: Option{Name: "compression", Type: "integer", Group: AudioGroup, Default: strconv.Itoa(flacCompression), Max: 12,
 			Label: "Compression", Hint: "Higher is smaller and slower; the quality is the same"},
 		choice:     func(o *Options) any { return &o.Compression },
 		setting:    func(r *Request) any { return &r.Audio.Compression },
@@ -143,7 +143,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "quality", Type: "number", Default: "5", Min: -1, Max: 10,
+		Option: Option{Name: "quality", Type: "number", Group: AudioGroup, Default: "5", Min: -1, Max: 10,
 			Label: "Quality", Hint: "Higher sounds better and makes larger files"},
 		choice:     func(o *Options) any { return &o.Quality },
 		setting:    func(r *Request) any { return &r.Audio.Quality },
@@ -151,7 +151,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "crf", Type: "integer", Default: "23", Max: 51,
+		Option: Option{Name: "crf", Type: "integer", Group: VideoGroup, Default: "23", Max: 51,
 			Label: "Constant quality (CRF)", Hint: "Lower looks better and makes larger files"},
 		choice:     func(o *Options) any { return &o.CRF },
 		setting:    func(r *Request) any { return &r.Video.CRF },
@@ -159,7 +159,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "preset", Type: "choice", Default: "medium", Values: Presets,
+		Option: Option{Name: "preset", Type: "choice", Group: VideoGroup, Default: "medium", Values: Presets,
 			Label: "Encoder speed", Hint: "Slower makes smaller files of the same quality"},
 		choice:     func(o *Options) any { return &o.Preset },
 		setting:    func(r *Request) any { return &r.Video.Preset },
@@ -167,14 +167,14 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "profile", Type: "choice", Values: []string{"baseline", "main", "high"},
+		Option: Option{Name: "profile", Type: "choice", Group: ExpertGroup, Values: []string{"baseline", "main", "high"},
 			Label: "Profile", Hint: "Lower profiles play on older devices", Example: "main"},
 		choice:     func(o *Options) any { return &o.Profile },
 		setting:    func(r *Request) any { return &r.Video.Profile },
 		unaffected: audioOnly,
 	},
 	{
-		Option: Option{Name: "encoder", Type: "choice", Default: Software, Values: []string{Software, Hardware},
+		Option: Option{Name: "encoder", Type: "choice", Group: VideoGroup, Default: Software, Values: []string{Software, Hardware},
 			Label: "Encoder", Hint: "Hardware is faster, but makes larger files",
 			Meaning: map[string]string{Hardware: "if available"}},
 		choice:     func(o *Options) any { return &o.Encoder },
@@ -182,7 +182,7 @@ var optionTable = []optionRow{
 		unaffected: audioOnly,
 	},
 	{
-		Option: Option{Name: "video_bitrate", Type: "bitrate", Min: LeastVideoRate, Max: MostVideoRate,
+		Option: Option{Name: "video_bitrate", Type: "bitrate", Group: VideoGroup, Min: LeastVideoRate, Max: MostVideoRate,
 			Label: "Video bit rate", Hint: "Uses two passes instead of constant quality", Example: "2000k"},
 		choice:     func(o *Options) any { return &o.VideoBitrate },
 		setting:    func(r *Request) any { return &r.Video.Bitrate },
@@ -190,14 +190,14 @@ var optionTable = []optionRow{
 		conflicts:  []string{"crf"},
 	},
 	{
-		Option: Option{Name: "size_mb", Type: "number", Min: LeastSize, Max: 60_000, Unit: "MB",
+		Option: Option{Name: "size_mb", Type: "number", Group: VideoGroup, Min: LeastSize, Max: 60_000, Unit: "MB",
 			Label: "Maximum size", Hint: "The bit rate is chosen so that the result fits", Example: "25"},
 		choice:    func(o *Options) any { return &o.SizeMB },
 		setting:   func(r *Request) any { return &r.SizeMB },
 		conflicts: []string{"video_bitrate", "crf", "bitrate", "quality"},
 	},
 	{
-		Option: Option{Name: "target_ssim", Type: "number", Min: 0.8, Max: 0.999,
+		Option: Option{Name: "target_ssim", Type: "number", Group: VideoGroup, Min: 0.8, Max: 0.999,
 			Label: "Target quality (SSIM)", Hint: "Finds the CRF on samples; 1 would equal the original", Example: "0.98"},
 		choice:     func(o *Options) any { return &o.TargetSSIM },
 		setting:    func(r *Request) any { return &r.Video.Target },
@@ -205,7 +205,7 @@ var optionTable = []optionRow{
 		conflicts:  []string{"crf", "video_bitrate", "size_mb"},
 	},
 	{
-		Option: Option{Name: "target_vmaf", Type: "number", Min: 50, Max: 99,
+		Option: Option{Name: "target_vmaf", Type: "number", Group: VideoGroup, Min: 50, Max: 99,
 			Label: "Target quality (VMAF)", Hint: "Finds the CRF on samples; needs an FFmpeg with libvmaf", Example: "95"},
 		choice:     func(o *Options) any { return &o.TargetVMAF },
 		setting:    func(r *Request) any { return &r.Video.Target },
@@ -214,7 +214,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "target_xpsnr", Type: "number", Min: 20, Max: 60, Unit: "dB",
+		Option: Option{Name: "target_xpsnr", Type: "number", Group: VideoGroup, Min: 20, Max: 60, Unit: "dB",
 			Label: "Target quality (XPSNR)", Hint: "Finds the CRF on samples; needs FFmpeg 7.1 or later", Example: "40"},
 		choice:     func(o *Options) any { return &o.TargetXPSNR },
 		setting:    func(r *Request) any { return &r.Video.Target },
@@ -223,7 +223,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "per_scene", Type: "switch", Default: off, Values: []string{off, On},
+		Option: Option{Name: "per_scene", Type: "switch", Group: VideoGroup, Default: off, Values: []string{off, On},
 			Label: "Quality for each scene", Hint: "Gives each scene the CRF at which it reaches the target quality", Example: On,
 			Meaning: map[string]string{off: "one CRF for the film", On: "a CRF for each scene"}},
 		choice:     func(o *Options) any { return &o.PerScene },
@@ -233,7 +233,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "max_bitrate", Type: "bitrate", Min: LeastVideoRate, Max: MostVideoRate,
+		Option: Option{Name: "max_bitrate", Type: "bitrate", Group: ExpertGroup, Min: LeastVideoRate, Max: MostVideoRate,
 			Label: "Highest video bit rate", Hint: "Limits the peaks, for players with a buffer of two seconds", Example: "8000k"},
 		choice:     func(o *Options) any { return &o.MaxBitrate },
 		setting:    func(r *Request) any { return &r.Video.MaxBitrate },
@@ -241,7 +241,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "level", Type: "choice",
+		Option: Option{Name: "level", Type: "choice", Group: ExpertGroup,
 			Label: "Level", Hint: "Keeps the video within what a device can play", Example: "4.1"},
 		choice:     func(o *Options) any { return &o.Level },
 		setting:    func(r *Request) any { return &r.Video.Level },
@@ -250,7 +250,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "tune", Type: "choice",
+		Option: Option{Name: "tune", Type: "choice", Group: ExpertGroup,
 			Label: "Tune", Hint: "Adapts the encoder to a kind of video", Example: "animation"},
 		choice:     func(o *Options) any { return &o.Tune },
 		setting:    func(r *Request) any { return &r.Video.Tune },
@@ -258,7 +258,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "film_grain", Type: "integer", Max: 50,
+		Option: Option{Name: "film_grain", Type: "integer", Group: ExpertGroup, Max: 50,
 			Label: "Film grain", Hint: "Players add this much grain, which costs almost no space", Example: "8"},
 		choice:     func(o *Options) any { return &o.FilmGrain },
 		setting:    func(r *Request) any { return &r.Video.FilmGrain },
@@ -266,7 +266,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "keyframe_interval", Type: "number", Min: minKeySeconds, Max: maxKeySeconds, Unit: "s",
+		Option: Option{Name: "keyframe_interval", Type: "number", Group: ExpertGroup, Min: minKeySeconds, Max: maxKeySeconds, Unit: "s",
 			Label: "Keyframe interval", Hint: "The longest time between keyframes; shorter seeks faster and makes larger files", Example: "2"},
 		choice:     func(o *Options) any { return &o.KeyframeInterval },
 		setting:    func(r *Request) any { return &r.Video.KeySeconds },
@@ -275,7 +275,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "encoder_params", Type: "text",
+		Option: Option{Name: "encoder_params", Type: "text", Group: ExpertGroup,
 			Label: "Encoder parameters", Hint: "Settings of x264, x265 or SVT-AV1, such as aq-mode=3:psy-rd=1.0", Example: "aq-mode=2"},
 		choice:     func(o *Options) any { return &o.EncoderParams },
 		setting:    func(r *Request) any { return &r.Video.Params },
@@ -284,7 +284,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "resolution", Type: "choice", Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
+		Option: Option{Name: "resolution", Type: "choice", Group: PictureGroup, Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
 			Label: "Resolution", Hint: "Limits the shorter side; never upscales", Example: "720p"},
 		choice:     func(o *Options) any { return &o.Resolution },
 		setting:    func(r *Request) any { return &r.Video.ShortSide },
@@ -292,7 +292,7 @@ var optionTable = []optionRow{
 		unaffected: audioOnly,
 	},
 	{
-		Option: Option{Name: "crop", Type: "text",
+		Option: Option{Name: "crop", Type: "text", Group: PictureGroup,
 			Label: "Crop", Hint: "Use auto to remove black bars, or pixels as top:bottom:left:right", Example: "auto"},
 		choice:     func(o *Options) any { return &o.Crop },
 		setting:    func(r *Request) any { return &r.Video.Crop },
@@ -302,7 +302,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "fps", Type: "number", Min: 1, Max: 120,
+		Option: Option{Name: "fps", Type: "number", Group: PictureGroup, Min: 1, Max: 120,
 			Label: "Frame rate", Hint: "Same as the original by default", Example: "25"},
 		choice:     func(o *Options) any { return &o.FPS },
 		setting:    func(r *Request) any { return &r.Video.FPS },
@@ -310,7 +310,7 @@ var optionTable = []optionRow{
 		unaffected: audioOnly,
 	},
 	{
-		Option: Option{Name: "max_fps", Type: "number", Min: 1, Max: 120,
+		Option: Option{Name: "max_fps", Type: "number", Group: PictureGroup, Min: 1, Max: 120,
 			Label: "Highest frame rate", Hint: "Lowers a higher frame rate, and keeps any other", Example: "30"},
 		choice:     func(o *Options) any { return &o.MaxFPS },
 		setting:    func(r *Request) any { return &r.Video.MaxFPS },
@@ -320,7 +320,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "deinterlace", Type: "choice", Default: DeinterlaceAuto, Values: []string{DeinterlaceAuto, DeinterlaceNever},
+		Option: Option{Name: "deinterlace", Type: "choice", Group: PictureGroup, Default: DeinterlaceAuto, Values: []string{DeinterlaceAuto, DeinterlaceNever},
 			Label: "Interlaced video", Hint: "Removes the stripes from camcorder, tape and TV recordings",
 			Meaning: map[string]string{DeinterlaceAuto: "deinterlace", DeinterlaceNever: "keep interlaced"}},
 		choice:     func(o *Options) any { return &o.Deinterlace },
@@ -329,7 +329,7 @@ var optionTable = []optionRow{
 		unaffected: both,
 	},
 	{
-		Option: Option{Name: "scan_type", Type: "choice", Default: ScanAuto,
+		Option: Option{Name: "scan_type", Type: "choice", Group: ExpertGroup, Default: ScanAuto,
 			Values: []string{ScanAuto, Progressive, Interlaced, TopFieldFirst, BottomFieldFirst, Mixed, Telecine},
 			Label:  "Scan type", Hint: "What the original is; choose it only if malla gets it wrong",
 			Meaning: map[string]string{ScanAuto: "detect", Progressive: "whole pictures", Interlaced: "two fields in each picture",
@@ -341,7 +341,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "denoise", Type: "choice", Values: []string{"light", "medium", "strong"},
+		Option: Option{Name: "denoise", Type: "choice", Group: PictureGroup, Values: []string{"light", "medium", "strong"},
 			Label: "Reduce noise", Hint: "Makes noisy video smaller, but also removes fine detail", Example: "light",
 			Meaning: map[string]string{"light": "for film grain", "medium": "for dim rooms", "strong": "for tapes"}},
 		choice:     func(o *Options) any { return &o.Denoise },
@@ -351,7 +351,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "hdr", Type: "choice", Default: HDRConvert, Values: []string{HDRConvert, HDRKeep},
+		Option: Option{Name: "hdr", Type: "choice", Group: PictureGroup, Default: HDRConvert, Values: []string{HDRConvert, HDRKeep},
 			Label: "HDR video", Hint: "HDR from new phones and cameras looks pale on other screens",
 			Meaning: map[string]string{HDRConvert: "convert to SDR", HDRKeep: "keep HDR"}},
 		choice:     func(o *Options) any { return &o.HDR },
@@ -360,7 +360,7 @@ var optionTable = []optionRow{
 		unaffected: both,
 	},
 	{
-		Option: Option{Name: "video_bit_depth", Type: "choice", Values: []string{"8", "10"},
+		Option: Option{Name: "video_bit_depth", Type: "choice", Group: VideoGroup, Values: []string{"8", "10"},
 			Label: "Video bit depth", Hint: "10 bits avoid banding, but few devices play them in H.264", Example: "10"},
 		choice:     func(o *Options) any { return &o.VideoBitDepth },
 		setting:    func(r *Request) any { return &r.Video.BitDepth },
@@ -368,7 +368,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "audio_bitrate", Type: "bitrate",
+		Option: Option{Name: "audio_bitrate", Type: "bitrate", Group: AudioGroup,
 			Label: "Audio bit rate", Hint: "For each audio track; the default is for stereo, and rises with the channels", Example: "128k"},
 		choice:     func(o *Options) any { return &o.AudioBitrate },
 		setting:    func(r *Request) any { return &r.Audio.Bitrate },
@@ -376,7 +376,7 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "channels", Type: "choice", Values: []string{"1", "2", "6"},
+		Option: Option{Name: "channels", Type: "choice", Group: AudioGroup, Values: []string{"1", "2", "6"},
 			Label: "Channels", Hint: "Leave as it is unless the player needs fewer", Example: "2",
 			Meaning: map[string]string{"1": "mono", "2": "stereo", "6": "5.1"}},
 		choice:     func(o *Options) any { return &o.Channels },
@@ -384,7 +384,7 @@ var optionTable = []optionRow{
 		unaffected: videoOnly,
 	},
 	{
-		Option: Option{Name: "sample_rate", Type: "choice", Unit: "Hz",
+		Option: Option{Name: "sample_rate", Type: "choice", Group: AudioGroup, Unit: "Hz",
 			Values: []string{"8000", "11025", "16000", "22050", "24000", "32000", "44100", "48000", "88200", "96000", "176400", "192000"},
 			Label:  "Sample rate", Hint: "Same as the original by default", Example: "44100"},
 		choice:     func(o *Options) any { return &o.SampleRate },
@@ -393,7 +393,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "bit_depth", Type: "choice", Values: []string{"16", "24"},
+		Option: Option{Name: "bit_depth", Type: "choice", Group: AudioGroup, Values: []string{"16", "24"},
 			Label: "Audio bit depth", Hint: "For lossless audio; CDs have 16 bits", Example: "16"},
 		choice:     func(o *Options) any { return &o.BitDepth },
 		setting:    func(r *Request) any { return &r.Audio.BitDepth },
@@ -401,7 +401,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "loudness", Type: "number", Min: -31, Max: -9, Unit: "LUFS",
+		Option: Option{Name: "loudness", Type: "number", Group: AudioGroup, Min: -31, Max: -9, Unit: "LUFS",
 			Label: "Loudness", Hint: "Normalises the volume (EBU R128): −16 for podcasts, −23 for broadcast", Example: "-16"},
 		choice:     func(o *Options) any { return &o.Loudness },
 		setting:    func(r *Request) any { return &r.Audio.Loudness },
@@ -409,7 +409,7 @@ var optionTable = []optionRow{
 		unaffected: videoOnly,
 	},
 	{
-		Option: Option{Name: "audio_languages", Type: "text",
+		Option: Option{Name: "audio_languages", Type: "text", Group: AudioGroup,
 			Label: "Audio languages", Hint: "The tracks to keep, such as en,es or none; the first language is the default", Example: "en,es"},
 		choice:     func(o *Options) any { return &o.AudioLanguages },
 		setting:    func(r *Request) any { return &r.AudioLanguages },
@@ -419,7 +419,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "subtitle_languages", Type: "text",
+		Option: Option{Name: "subtitle_languages", Type: "text", Group: SubtitleGroup,
 			Label: "Subtitle languages", Hint: "The tracks to keep, such as en,es or none", Example: "en,es"},
 		choice:     func(o *Options) any { return &o.SubtitleLanguages },
 		setting:    func(r *Request) any { return &r.SubtitleLanguages },
@@ -429,7 +429,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "audio", Type: "list",
+		Option: Option{Name: "audio", Type: "list", Group: AudioGroup,
 			Label: "Audio tracks", Hint: "The tracks to make, by number or language, such as 1:codec=aac,channels=2; 1:codec=copy", Example: "1"},
 		choice:     func(o *Options) any { return &o.Audio },
 		setting:    func(r *Request) any { return &r.Options.Audio },
@@ -440,7 +440,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "subtitle", Type: "list",
+		Option: Option{Name: "subtitle", Type: "list", Group: SubtitleGroup,
 			Label: "Subtitle tracks", Hint: "The tracks to keep, by number or language, such as 2:default; es:forced", Example: "1:default"},
 		choice:     func(o *Options) any { return &o.Subtitle },
 		setting:    func(r *Request) any { return &r.Options.Subtitle },
@@ -451,7 +451,7 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "burn_subtitles", Type: "text",
+		Option: Option{Name: "burn_subtitles", Type: "text", Group: SubtitleGroup,
 			Label: "Burn in subtitles", Hint: "A language such as en, a track number, or forced", Example: "en"},
 		choice:     func(o *Options) any { return &o.BurnSubtitles },
 		setting:    func(r *Request) any { return &r.BurnSubtitles },
@@ -461,7 +461,7 @@ var optionTable = []optionRow{
 		level:      9,
 	},
 	{
-		Option: Option{Name: "camera_data", Type: "choice", Default: dropCameraData, Values: []string{dropCameraData, AttachCameraData},
+		Option: Option{Name: "camera_data", Type: "choice", Group: ExpertGroup, Default: dropCameraData, Values: []string{dropCameraData, AttachCameraData},
 			Label: "Camera data", Hint: "The data tracks of an MP4 or MOV, such as faces, motion and GPS",
 			Meaning: map[string]string{dropCameraData: "leave out", AttachCameraData: "keep as an attached file"}},
 		choice:     func(o *Options) any { return &o.CameraData },
@@ -471,21 +471,21 @@ var optionTable = []optionRow{
 		level:      10,
 	},
 	{
-		Option: Option{Name: "from", Type: "time", Max: maxTime,
+		Option: Option{Name: "from", Type: "time", Group: TrimGroup, Max: maxTime,
 			Label: "From", Hint: "Start time, as hours:minutes:seconds or seconds", Example: "0:30"},
 		choice:    func(o *Options) any { return &o.From },
 		setting:   func(r *Request) any { return &r.From },
 		appliesTo: everyFormat,
 	},
 	{
-		Option: Option{Name: "to", Type: "time", Min: 0.001, Max: maxTime,
+		Option: Option{Name: "to", Type: "time", Group: TrimGroup, Min: 0.001, Max: maxTime,
 			Label: "To", Hint: "End time; the end of the file by default", Example: "1:30"},
 		choice:    func(o *Options) any { return &o.To },
 		setting:   func(r *Request) any { return &r.To },
 		appliesTo: everyFormat,
 	},
 	{
-		Option: Option{Name: "copy", Type: "choice", Default: copyAuto, Values: []string{copyAuto, CopyNever},
+		Option: Option{Name: "copy", Type: "choice", Group: ExpertGroup, Default: copyAuto, Values: []string{copyAuto, CopyNever},
 			Label: "Copy compatible tracks", Hint: "Fast, and without loss of quality",
 			Meaning: map[string]string{copyAuto: "if possible", CopyNever: "encode everything"}},
 		choice:     func(o *Options) any { return &o.Copy },
