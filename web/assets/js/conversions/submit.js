@@ -19,6 +19,20 @@ export const converted = channel();
 
 const most = 500; // files per API call
 
+/** Splits files into the lists of single requests. @param {Input[]} all */
+const partsOf = (all) => [...Map.groupBy(all, ({ temporary }) => Boolean(temporary)).values()]
+  .flatMap((some) => Array.from({ length: Math.ceil(some.length / most) }, (_, n) => some.slice(n * most, (n + 1) * most)));
+
+/** A random id. crypto.randomUUID needs HTTPS. */
+export const newID = () => [...crypto.getRandomValues(new Uint32Array(3))].map((n) => n.toString(36)).join('');
+
+/**
+ * The fields that keep the result of a temporary file out of the library. Without a new key, the mesh would return an earlier job with the same
+ * content, which may be one of `malla transcode`.
+ * @param {Input} input
+ */
+const scopeOf = ({ temporary }) => (temporary ? { temporary, key: newID() } : {});
+
 /**
  * Requests the conversion of some files. Never rejects: wrong is the last error that refused a whole request.
  * @param {Input[]} all
@@ -31,11 +45,10 @@ export async function convertMany(all, ask) {
   const [accepted, files] = [[], []];
   /** @type {(Error & {body?: {field?: string}}) | null} */
   let wrong = null;
-  for (let from = 0; from < all.length; from += most) {
-    const part = all.slice(from, from + most);
+  for (const part of partsOf(all)) {
     try {
       /** @type {{jobs: {job_id: string, error?: string}[]}} */
-      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask });
+      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask, ...scopeOf(part[0]) });
       for (const [i, job] of jobs.entries()) {
         if (job.error) {
           refused.push({ item: part[i], why: refusalText(job.error) });
