@@ -66,6 +66,7 @@ var mayImport = map[string][]string{
 	"httpapi/sources":   withRoutes("httpapi/nodes"),
 	"httpapi/zones":     withRoutes("httpapi/nodes", "httpapi/items"),
 	"httpapi/events":    withRoutes("httpapi/items", "httpapi/jobs", "httpapi/nodes", "node/uploads"),
+	"httpapi/jobs":      withRoutes("node/convert/note"), // for which notes are flaws
 	"httpapi/accounts":  withRoutes(),
 	"httpapi/nodes":     withRoutes("cluster/joincode"),
 	"httpapi/subsonic":  withRoutes("node/media"), // for which subtitles are text

@@ -71,6 +71,7 @@ type Job struct {
 	RuleID   string          `json:"rule_id,omitempty"`  // the rule that has started the job
 
 	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
+	Flaws       []string  `json:"flaws,omitempty"`        // codes of the notes that say that the output is incomplete or damaged, such as ends_early
 }
 
 // Scene is a part of a video that has its own CRF.

@@ -11,6 +11,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/node/convert/note"
 )
 
 // minDoneForETA is the fraction of a job that must be done before the remaining time is estimated.
@@ -58,6 +59,11 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		Metadata:     j.Metadata,
 		RuleID:       string(j.Rule),
 		Metric:       metricOf(j),
+	}
+	for _, n := range j.NoteDetails {
+		if note.IsFlaw(n.Code) && !slices.Contains(wire.Flaws, n.Code) {
+			wire.Flaws = append(wire.Flaws, n.Code)
+		}
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name

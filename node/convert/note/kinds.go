@@ -130,11 +130,11 @@ var (
 
 // Flaws of the result.
 var (
-	EndsEarly        = loss("ends_early", "The output ends at {got} s of {want} s: the file is damaged or incomplete from there.")
-	EndsBeforeHeader = loss("ends_before_header", "The output ends at {got} s, but the file's header says {want} s. That is wrong, or the file is incomplete.")
-	WrongEnd         = loss("wrong_end", "{track} ends at {got} s instead of {want} s.")
-	AudioUneven      = loss("audio_uneven", "{track} has gaps or overlaps of {seconds} s, so some players lose sync.")
-	SilenceAdded     = loss("silence_added", "{track} has {seconds} s of silence where the original has sound.")
-	ChannelsMissing  = loss("channels_missing", "{track} has {got} of {want} channels.")
-	CuesMissing      = loss("cues_missing", "{track} lacks {count} of its {total} entries.")
+	EndsEarly        = flaw("ends_early", "The output ends at {got} s of {want} s: the file is damaged or incomplete from there.")
+	EndsBeforeHeader = flaw("ends_before_header", "The output ends at {got} s, but the file's header says {want} s. That is wrong, or the file is incomplete.")
+	WrongEnd         = flaw("wrong_end", "{track} ends at {got} s instead of {want} s.")
+	AudioUneven      = flaw("audio_uneven", "{track} has gaps or overlaps of {seconds} s, so some players lose sync.")
+	SilenceAdded     = flaw("silence_added", "{track} has {seconds} s of silence where the original has sound.")
+	ChannelsMissing  = flaw("channels_missing", "{track} has {got} of {want} channels.")
+	CuesMissing      = flaw("cues_missing", "{track} lacks {count} of its {total} entries.")
 )

@@ -22,6 +22,7 @@ type Note struct {
 type Kind struct {
 	code string
 	lost bool
+	flaw bool
 	text string // {name} is an argument, {track} is a [Track], and {count:font} becomes "1 font was" or "2 fonts were"
 }
 
@@ -33,8 +34,15 @@ func define(k Kind) Kind {
 	return k
 }
 
-func loss(code, text string) Kind { return define(Kind{code, true, text}) }
-func fact(code, text string) Kind { return define(Kind{code, false, text}) }
+func loss(code, text string) Kind { return define(Kind{code: code, lost: true, text: text}) }
+func flaw(code, text string) Kind {
+	return define(Kind{code: code, lost: true, flaw: true, text: text})
+}
+func fact(code, text string) Kind { return define(Kind{code: code, text: text}) }
+
+// IsFlaw reports whether the note with this code says that the result is incomplete or damaged, usually because its
+// input is. Other losses follow from the chosen format and options.
+func IsFlaw(code string) bool { return kinds[code].flaw }
 
 var placeholder = regexp.MustCompile(`\{(\w+)(?::([^}]+))?\}`)
 

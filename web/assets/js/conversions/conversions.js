@@ -11,7 +11,7 @@ import { kindOf } from './formats.js';
 import { t, tn } from '../i18n.js';
 import { Actions } from './jobactions.js';
 import { jobs, loadStats, stats, wanted } from './jobs.js';
-import { failureText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
+import { failureText, flawText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
 import { Button, Empty, icon, Select } from '../ui/components.js';
 import { Rows } from '../ui/virtuallist.js';
 import { Spread } from './lanes.js';
@@ -80,6 +80,7 @@ function Row({ job: record, ...place }) {
       h('p', { class: 'small muted job-facts', title: dateTime(job.created_at) }, factsOf(job).join(' · ')),
       notes.length > 0 && h('ul', { class: 'small muted job-notes' }, notes.map((text) => h('li', { key: text }, text))),
       failureText(job) && h('p', { class: 'notice bad job-error' }, failureText(job)),
+      flawText(job) && h('p', { class: 'notice warn job-error job-flaw' }, icon('alert'), flawText(job)),
       h(Actions, { job })));
 }
 

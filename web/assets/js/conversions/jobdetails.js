@@ -7,7 +7,7 @@ import { bytes, dateTime, decimal, percent, span } from '../format.js';
 import { optionText } from './formats.js';
 import { busy } from '../ui/frame.js';
 import { has, onLanguage, t, tn } from '../i18n.js';
-import { failureText, headway, isOver, remarks, statusLook, statusText } from './jobtext.js';
+import { failureText, flawText, headway, isOver, remarks, statusLook, statusText } from './jobtext.js';
 import { valueText } from './options.js';
 
 const refreshEvery = 2000; // ms between refreshes of a running job
@@ -109,6 +109,7 @@ function render() {
   bar.setAttribute('aria-label', t('jobs.progressName', { name: job.input_file }));
   setText(byId('job-headway'), [...(isOver(job) ? [] : [percent((job.progress ?? 0) / 100)]), ...headway(job)].join(' · '));
   showMessage(byId('job-reason'), failureText(job));
+  showMessage(byId('job-flaw'), flawText(job));
   byId('job-remarks').replaceChildren(...remarks(job).map((text) => h('li', { text })));
   byId('job-facts').replaceChildren(...factsOf().flatMap(([name, value]) => [h('dt', { text: name }), h('dd', { text: value })]));
   renderPieces(job.tasks);

@@ -31,6 +31,7 @@ import { List } from '../store.js';
  * @property {boolean} [reused]
  * @property {string} [rule_id]
  * @property {string} [redone_reason]
+ * @property {string[]} [flaws] codes of the notes that say that the output is incomplete or damaged
  * @property {number} [progress] of 100
  * @property {number} [attempt]
  * @property {number} [segments]

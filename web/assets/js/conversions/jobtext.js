@@ -6,15 +6,24 @@ import { localised, noteText } from '../nodetext.js';
 
 const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
 
+/** Whether a job has completed, but its output is incomplete or damaged. Do not call it ready. */
+export const isFlawed = (job) => job.status === 'completed' && job.flaws?.length > 0;
+
+/** What is wrong with the output of such a job; otherwise ''. */
+export const flawText = (job) => (job.note_details ?? []).filter((note) => isFlawNote(job, note)).map(noteText).join(' ');
+
+const isFlawNote = (job, { code }) => isFlawed(job) && job.flaws.includes(code);
+
 /** A job's status in the page's language; one that this page does not know yet is shown as it is. */
 export function statusText(job) {
   if (job.canceled) return t('jobs.status.cancelled');
+  if (isFlawed(job)) return t(job.flaws.includes('ends_early') ? 'jobs.incomplete' : 'jobs.flawed');
   const key = 'jobs.status.' + job.status;
   return has(key) ? t(key) : job.status;
 }
 
 /** The class of a status badge. A cancelled job has the status failed, but is not shown as an error. */
-export const statusLook = (job) => (job.canceled ? '' : looks[job.status] ?? '');
+export const statusLook = (job) => (job.canceled ? '' : isFlawed(job) ? 'warn' : looks[job.status] ?? '');
 
 /** Why a job failed; '' if it did not, or was cancelled. */
 export const failureText = (job) => (job.status !== 'failed' || job.canceled ? '' : job.error ? localised(job.error) : t('jobs.noReason'));
@@ -41,10 +50,10 @@ export function headway(job) {
   return words;
 }
 
-/** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks. */
+/** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks, except for flaws. */
 export function remarks(job) {
-  const said = job.waiting_reason ? [job.waiting_reason] : [];
+  const said = job.waiting_reason ? [localised(job.waiting_reason)] : [];
   if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
   else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
-  return [...said, ...(job.note_details?.map(noteText) ?? job.notes ?? [])];
+  return [...said, ...(job.note_details?.filter((note) => !isFlawNote(job, note)).map(noteText) ?? job.notes ?? [])];
 }

@@ -36,7 +36,7 @@ function wireDialog(dialog) {
 }
 
 /**
- * Shows a toast. kind is '', 'good' or 'bad'; each action adds a button. Errors and toasts with a button stay longer, and no
+ * Shows a toast. kind is '', 'good', 'warn' or 'bad'; each action adds a button. Errors and toasts with a button stay longer, and no
  * toast times out while it is hovered or focused.
  * @param {string} text
  * @param {string} [kind]
@@ -45,7 +45,7 @@ function wireDialog(dialog) {
 export function toast(text, kind = '', ...actions) {
   const close = iconButton('close', 'dismiss');
   setLabel(close, t('dialog.close'));
-  const names = { good: 'check', bad: 'alert' };
+  const names = { good: 'check', warn: 'alert', bad: 'alert' };
   const el = h('div', { class: `toast ${kind}` }, icon(names[kind] ?? 'info'), h('p', { text }), ...actions.map((action) => h('button', {
     class: 'button compact', type: 'button', text: action.label, data: { action: 'toast' }, on: { click: () => { el.remove(); action.run(); } },
   })), close);
