@@ -454,9 +454,9 @@ func (n *Node) openWork() error {
 // pages returns the handler of the web interface.
 func (n *Node) pages() http.Handler {
 	if n.cfg.Page != "" {
-		return web.DevHandler(n.cfg.Page)
+		return web.WithFailover(web.DevHandler(n.cfg.Page))
 	}
-	return web.Handler()
+	return web.WithFailover(web.Handler())
 }
 
 // playingFor is how long a served file counts as being played after it was read.

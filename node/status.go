@@ -76,7 +76,7 @@ func origin(https bool, hostPort string) string {
 }
 
 // pagesCSP returns a Content-Security-Policy that lets the web interface call the API of every node
-// of the mesh, and nothing else.
+// of the mesh, and nothing else. [web.WithFailover] widens it for the app.
 func (n *Node) pagesCSP() string {
 	var apis []string
 	for _, rec := range n.state.View().Nodes() {

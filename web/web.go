@@ -1,7 +1,7 @@
 // Package web embeds the web UI in the binary, so that every node can serve it without extra files.
 //
 // The UI consists of plain ES modules and needs no build step; the node bundles them at run time.
-// It talks only to the API of the node that served it, has no inline scripts or styles, and inserts
+// It talks only to the API of its mesh, has no inline scripts or styles, and inserts
 // data into the document only as text.
 package web
 
@@ -52,9 +52,11 @@ type site struct {
 	version string // version of the assets
 }
 
-// views is the URL prefix of the UI's views, which are routed in the browser. /, /player.html and
-// /admin.html are aliases for two of them.
+// views is the URL prefix of the UI's views, which are routed in the browser.
 const views = "/app/"
+
+// aliases are other URLs of two of the views.
+var aliases = []string{"/", "/player.html", "/admin.html"}
 
 // Handler serves the page at the URLs of its views, and its assets under /assets/. It accepts only
 // GET and HEAD, and answers 404 for other paths. The page is revalidated by its ETag, a content
@@ -84,8 +86,14 @@ func CSP(apis ...string) string {
 			others += " " + origin
 		}
 	}
+	return policy(others, others)
+}
+
+// policy returns a Content-Security-Policy with more sources for images, and for calls and media.
+// Each source begins with a space.
+func policy(images, others string) string {
 	return "default-src 'none'; script-src 'self'; style-src 'self'" +
-		"; img-src 'self' blob: data:" + others +
+		"; img-src 'self' blob: data:" + images +
 		"; media-src 'self' blob:" + others +
 		"; connect-src 'self'" + others +
 		"; worker-src 'self' blob:; manifest-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
@@ -155,7 +163,7 @@ func load(source fs.FS, join func(s *site, page []byte) ([]byte, error)) (*site,
 	if s.link, err = template.New("link").Parse(string(s.versioned(link, ""))); err != nil {
 		return nil, err
 	}
-	for _, older := range []string{"/", "/player.html", "/admin.html"} {
+	for _, older := range aliases {
 		s.files[older] = s.files[views]
 	}
 	s.files["/favicon.ico"] = s.files["/assets/logo.svg"]

@@ -5,6 +5,7 @@
 // The session cookie is valid only on the page's own node. For other nodes the page has a pass: a one-hour token, which failoversetup.js fetches
 // while the own node is up. It is kept only in memory.
 
+import { signal } from '../vendor/preact/signals.js';
 import { channel } from './channel.js';
 
 const limit = 2500; // timeout of a health check, in ms
@@ -37,6 +38,9 @@ export let apiOrigin = home || location.origin;
 
 /** Emitted with {lost} when the page switches nodes. If lost is true, the previous node failed and its requests were aborted. */
 export const nodeChanged = channel();
+
+/** True while no node responds, so that whatever the page shows may be out of date. */
+export const unreachable = signal(false);
 
 let pass = '';
 let others = /** @type {string[]} */ ([]); // origins of nodes
@@ -94,19 +98,24 @@ let looking = /** @type {Promise<void> | null} */ (null);
 export const findNode = () => (looking ??= look().finally(() => { looking = null; }));
 
 async function look() {
-  if (await answers(remoteAPI, '/health') || !pass) return;
-  const found = [home, ...others].filter((origin) => origin !== remoteAPI).map(async (origin) => {
+  if (await answers(remoteAPI, '/health')) {
+    unreachable.value = false;
+    return;
+  }
+  const found = (pass ? [home, ...others] : []).filter((origin) => origin !== remoteAPI).map(async (origin) => {
     if (!await answers(origin, '/health')) throw new Error(origin);
     return origin;
   });
   const next = await Promise.any(found).catch(() => null);
-  if (next !== null) go(next, true);
+  if (next === null) unreachable.value = true;
+  else go(next, true);
 }
 
 /** @param {string} origin @param {boolean} isLost */
 function go(origin, isLost) {
   remoteAPI = origin;
   apiOrigin = origin || location.origin;
+  unreachable.value = false;
   if (isLost) {
     leaving.abort();
     leaving = new AbortController();

@@ -7,7 +7,7 @@ import { byId, setText } from './ui/dom.js';
 import { onLanguage, t } from './i18n.js';
 import { currentUser } from './session.js';
 import { serve } from './stream.js';
-import { findNode, nodeChanged } from './failover.js';
+import { findNode, home, nodeChanged, unreachable } from './failover.js';
 
 const askAgain = 2000; // ms before retrying a refused stream
 
@@ -38,7 +38,9 @@ function connect(use) {
     use(port2);
   };
   try {
-    const worker = new SharedWorker(new URL('./stream.js', import.meta.url), { type: 'module', name: 'malla events 2' });
+    const url = new URL('./stream.js', import.meta.url);
+    if (home) url.searchParams.set('api', home); // so that the worker gets the same strict security policy as this page
+    const worker = new SharedWorker(url, { type: 'module', name: 'malla events 2' });
     worker.addEventListener('error', here, { once: true });
     use(worker.port);
   } catch {
@@ -80,6 +82,7 @@ export function follow(names, { everybody = false, from = api.newestIndex(), pol
   const hear = (/** @type {MessageEvent<import('./stream.js').Message>} */ { data: { state, reset, heard } }) => {
     if (state === 'live') endPolling();
     if (state === 'reconnecting') findNode();
+    else if (state) unreachable.value = false;
     if (state === 'refused') {
       last = everybody ? 0 : Math.min(last, api.newestIndex()); // the node may be behind that
       retry = setTimeout(ask, askAgain);

@@ -3,6 +3,7 @@
 
 import { signal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
+import { nodeChanged } from './failover.js';
 import { keptPicture } from './library/downloads.js';
 import { alone } from './state.js';
 
@@ -13,6 +14,12 @@ const askAgain = 30_000; // ms before retrying a missing preview
 
 const texts = /** @type {Map<string, Text>} */ (new Map()); // URL -> text
 const pictures = /** @type {Map<string, Text>} */ (new Map()); // URL -> blob URL
+
+const isRemote = signal(Boolean(api.remoteAPI)); // a signal, so that images that still point to a failed node are drawn again
+nodeChanged.on(() => {
+  for (const kept of [texts, pictures]) for (const [address, found] of kept) if (!found.peek()) kept.delete(address); // the new node may have it
+  isRemote.value = Boolean(api.remoteAPI);
+});
 
 /**
  * @param {Map<string, Text>} kept
@@ -46,6 +53,6 @@ export const textOf = (address) => (address ? once(texts, address, (answer) => a
  * offline this is a blob URL.
  * @param {string | undefined} address
  */
-export const pictureOf = (address) => (address && (api.remoteAPI || alone.value)
+export const pictureOf = (address) => (address && (isRemote.value || alone.value)
   ? once(pictures, address, async (answer) => URL.createObjectURL(await answer.blob()))
   : address ?? '');

@@ -52,7 +52,7 @@ import './player/skipintro.js';
 import { afterDrawing } from './startup.js';
 import { user, waitingChanges } from './state.js';
 import { actions, explain } from './player/videoplayer.js';
-import './failoversetup.js';
+import { applyNodeEvent } from './failoversetup.js';
 import './player/mediasession.js';
 import { applyTrashEvent, trash } from './library/trash.js';
 import './player/unplayable.js';
@@ -121,6 +121,7 @@ async function begin({ role }) {
     if (name === 'media' || name === 'trash') applyTrashEvent(name, data);
     if (name === 'mesh') applyMeshEvent(data);
     if (name === 'stats') applyStatsEvent(data);
+    if (name === 'node') applyNodeEvent(data);
     if (name === 'node') loadZonesSoon();
     if (name === 'mesh' || name === 'node') loadWaitingSoon();
   });

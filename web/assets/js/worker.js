@@ -21,7 +21,7 @@ const patience = 4000; // ms; away from home, a phone's request to an unreachabl
 
 /** @param {URL} url */
 const isView = ({ pathname, search }) => (pathname === '/' || pathname.startsWith('/app/') || pathname === '/player.html' || pathname === '/admin.html') &&
-  !search.includes('modules');
+  !search.includes('modules') && !new URLSearchParams(search).has('api'); // the cached page lacks the stricter policy for ?api=
 
 /**
  * Caches a page and the files that it references, and deletes those of other versions. Returns whether the page has changed.

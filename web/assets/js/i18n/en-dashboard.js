@@ -1,7 +1,7 @@
 // @ts-check
 // English texts for the dashboard. Each finding has a description (found.*) and usually a remedy (cure.*); see GET /workers/stats.
 export default {
-  'dash.failed': 'Could not load the status: {detail}',
+  'dash.unknown': 'The status of the machines is unknown.',
   'dash.doing': '{running} running, {waiting} queued. {nodes} of {all} nodes online.',
   'dash.doing.nothing': 'No conversions running. {nodes} of {all} nodes online.',
   'dash.waiting.none': 'nothing',

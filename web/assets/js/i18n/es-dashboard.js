@@ -1,7 +1,7 @@
 // @ts-check
 // Spanish texts for the dashboard.
 export default {
-  'dash.failed': 'No se pudo cargar el estado: {detail}',
+  'dash.unknown': 'Se desconoce el estado de los equipos.',
   'dash.doing': '{running} en curso, {waiting} en cola. {nodes} de {all} nodos en línea.',
   'dash.doing.nothing': 'No hay conversiones en curso. {nodes} de {all} nodos en línea.',
   'dash.waiting.none': 'nada',

@@ -9,7 +9,8 @@ import { h } from '../../vendor/preact/preact.js';
 import { signal } from '../../vendor/preact/signals.js';
 import { addressOf, view } from '../router.js';
 import * as api from '../api.js';
-import { Condition, second } from './findings.js';
+import { unreachable } from '../failover.js';
+import { Condition, second, Unknown } from './findings.js';
 import { decimal } from '../format.js';
 import { t, tn } from '../i18n.js';
 import { follow } from '../live.js';
@@ -110,12 +111,12 @@ export function Dashboard() {
   useEffect(() => (isSeen ? watch() : undefined), [isSeen, isFirst]);
   if (!isSeen) return null;
   const now = stats.value;
-  if (!now) return h('h1', null, failure.value ? t('dash.failed', { detail: failure.value }) : t('nav.machines'));
+  if (unreachable.value || failure.value) return h(Unknown, { reason: unreachable.value ? t('error.network') : failure.value });
+  if (!now) return h('h1', null, t('nav.machines'));
   const { storage, workers } = now;
   const findings = now.findings ?? missing(workers);
   const nodes = isFirst ? workers.map((node) => ({ ...node, line: lines.value.get(node.worker_id) })) : workers;
   return [
-    failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, t('dash.failed', { detail: failure.value })),
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' },
       flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),

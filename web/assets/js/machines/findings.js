@@ -88,6 +88,11 @@ function Action({ found: { kind, nodes = [] }, canRemove, done }) {
   return null;
 }
 
+/** Replaces the health summary while the status cannot be loaded: the last one may no longer be true. @param {{reason: string}} props */
+export const Unknown = ({ reason }) => h('section', { class: 'card condition', id: 'condition', 'data-level': 'bad' },
+  h('span', { class: 'condition-mark' }, icon('alert')),
+  h('div', { class: 'condition-text', role: 'alert' }, h('h1', { 'data-found': 'unknown' }, t('dash.unknown')), h('p', { class: 'condition-cure' }, reason)));
+
 const icons = { bad: 'alert', risk: 'alert', note: 'info' };
 
 /**
