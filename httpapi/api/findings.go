@@ -11,7 +11,7 @@ type Finding struct {
 	For   int64 `json:"for_seconds,omitzero"`  // how long it has lasted
 	Left  int64 `json:"left_seconds,omitzero"` // time until it ends or happens; 0 if unknown
 	Bytes int64 `json:"bytes,omitzero"`        // bytes affected
-	Count int   `json:"count,omitzero"`        // number of reachable voters, conversions, files or changes
+	Count int   `json:"count,omitzero"`        // number of reachable voters, conversions, files, folders or changes
 	Of    int   `json:"of,omitzero"`           // total number of voters
 
 	// for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
@@ -65,6 +65,7 @@ const (
 	FoundEdge     = "edge"     // all nodes are up, but the mesh cannot lose a voter
 	FoundAlone    = "alone"    // there is one node
 	FoundPair     = "pair"     // there are two nodes
+	FoundExternal = "external" // served folders have files that no other node has
 	FoundVersions = "versions" // nodes run different versions
 	FoundDraining = "draining" // nodes are draining
 	FoundEmpty    = "empty"    // nodes are drained and can be removed

@@ -108,6 +108,9 @@ func (f Finding) String() string {
 		return "this mesh has one node, so there is no redundancy: add two nodes so that any one can fail (malla nodes invite)"
 	case FoundPair:
 		return "if either of the two nodes goes offline, the mesh becomes read-only: add a third node so that any one can fail (malla nodes invite)"
+	case FoundExternal:
+		return numberOf(f.Count, "external folder has", "external folders have") + " files that are only on " + who + ", and unavailable while " +
+			plural("it", "their node") + " is offline: to keep copies on other nodes, run malla folders change DIR --copies 1"
 	case FoundVersions:
 		return "nodes run different versions, " + strings.Join(f.Versions, " and ") + ": upgrade them all"
 	case FoundDraining:

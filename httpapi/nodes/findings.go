@@ -33,6 +33,8 @@ type healthInput struct {
 	offline   bool           // offline mode is on
 	now       time.Time
 
+	unreplicated []state.NodeID // the node of each served folder with files that no other node has
+
 	converters []api.NodeStatus // the convert-only nodes, which [healthInput.findings] moves out of nodes
 }
 
@@ -49,7 +51,7 @@ func (s healthInput) findings() []api.Finding {
 		healthInput.checkNetwork, healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks,
 		healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates,
 		healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize,
-		healthInput.checkZones, healthInput.checkRatings,
+		healthInput.checkFolders, healthInput.checkZones, healthInput.checkRatings,
 	} {
 		all = append(all, look(s)...)
 	}
@@ -215,7 +217,7 @@ func (s healthInput) fileSafety() string {
 	return ""
 }
 
-// maxSampled is how many files of a served folder [servedOnlyByOffline] checks, because anybody may
+// maxSampled is how many files of a served folder [hasFileInPlace] checks, because anybody may
 // request the findings.
 const maxSampled = 1000
 
@@ -226,21 +228,52 @@ func servedOnlyByOffline(view *state.View, nodes []api.NodeStatus) bool {
 		up[state.NodeID(n.ID)] = IsUp(n)
 	}
 	for s := range view.Sources() {
-		if up[s.Node] || s.Copies > 0 {
-			continue
-		}
-		sampled := 0
-		for m := range view.FilesFrom(s.ID) {
-			_, origins := view.Origins(m.Content.Blob.Ref)
-			if len(origins) > 0 && view.InPlace(m.Content.Blob.Ref) && !slices.ContainsFunc(origins, func(id state.NodeID) bool { return up[id] }) {
-				return true
-			}
-			if sampled++; sampled == maxSampled {
-				break
-			}
+		if !up[s.Node] && hasFileInPlace(view, s, func(id state.NodeID) bool { return up[id] }) {
+			return true
 		}
 	}
 	return false
+}
+
+// unreplicatedFolders returns the node of each served folder with files that no other node has.
+func unreplicatedFolders(view *state.View) (nodes []state.NodeID) {
+	for s := range view.Sources() {
+		if hasFileInPlace(view, s, func(id state.NodeID) bool { return id != s.Node }) {
+			nodes = append(nodes, s.Node)
+		}
+	}
+	return nodes
+}
+
+// hasFileInPlace reports whether a folder without copies has a file that the mesh does not store, and that no node serves
+// for which counts is true.
+func hasFileInPlace(view *state.View, s *state.Source, counts func(state.NodeID) bool) bool {
+	if s.Copies > 0 {
+		return false
+	}
+	sampled := 0
+	for m := range view.FilesFrom(s.ID) {
+		_, origins := view.Origins(m.Content.Blob.Ref)
+		if len(origins) > 0 && view.InPlace(m.Content.Blob.Ref) && !slices.ContainsFunc(origins, counts) {
+			return true
+		}
+		if sampled++; sampled == maxSampled {
+			break
+		}
+	}
+	return false
+}
+
+// checkFolders reports served folders without copies. A single node has a finding that says more.
+func (s healthInput) checkFolders() []api.Finding {
+	if len(s.nodes) < 2 {
+		return nil
+	}
+	found := s.findingFor(api.FoundExternal, api.Note, func(n api.NodeStatus) bool { return slices.Contains(s.unreplicated, state.NodeID(n.ID)) })
+	for i := range found {
+		found[i].Count = len(s.unreplicated)
+	}
+	return found
 }
 
 // checkRatings reports videos that are kept from children because their age rating cannot be read.

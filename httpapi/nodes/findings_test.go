@@ -54,6 +54,9 @@ func TestFindings(t *testing.T) {
 		{"uploads hold up draining", mesh(3, first(func(n *api.NodeStatus) { n.Draining, n.Waits = api.IsDraining, api.WaitsUploads })), "stuck risk n1"},
 		{"several zones without offline mode", mesh(3, first(func(n *api.NodeStatus) { n.Zone = "Lima" })), "zones note"},
 		{"several zones in offline mode", with(mesh(3, first(func(n *api.NodeStatus) { n.Zone = "Lima" })), func(s *healthInput) { s.offline = true }), ""},
+		{"two folders have no copies", with(mesh(3, first(func(n *api.NodeStatus) { n.ID = "a" })), func(s *healthInput) {
+			s.unreplicated = []state.NodeID{"a", "a"}
+		}), "external note n1 2"},
 		{"a hundred nodes are well", mesh(100), ""},
 		{"one node is alone", mesh(1), "alone note"},
 		{"two nodes bear no loss", mesh(2), "pair note"},

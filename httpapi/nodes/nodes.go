@@ -54,7 +54,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	made, _ := view.Recovery()
 	stats.Findings = healthInput{
 		recovery: made, offline: stats.OfflineMode, ratings: view.CountAgeProblems(),
-		lost: lost, lostBytes: gone, uncopied: servedOnlyByOffline(view, nodes),
+		lost: lost, lostBytes: gone, uncopied: servedOnlyByOffline(view, nodes), unreplicated: unreplicatedFolders(view),
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
 	}.findings()
 	return stats

@@ -10,7 +10,7 @@ export default {
   'guide.step.machine': 'Add a machine',
   'guide.text.media': 'Films, series and music on the server or a NAS play from where they are. You can also upload files from this device.',
   'guide.text.people': 'Send one link. Everyone who opens it chooses a name and a password.',
-  'guide.text.machine': 'Every computer that joins makes conversions faster. With three, one can fail and everything keeps working.',
+  'guide.text.machine': 'Every computer that joins makes conversions faster. With three, one can fail and your uploads still play. A folder on a server needs that server, unless you turn on its copies.',
   'guide.folder': 'Choose a folder on the server',
   'guide.upload': 'Upload files',
   'guide.signup': 'Who may sign up',

@@ -10,7 +10,7 @@ export default {
   'guide.step.machine': 'Añadir un equipo',
   'guide.text.media': 'Las películas, series y música del servidor o de un NAS se reproducen desde donde están. También puedes subir archivos desde este dispositivo.',
   'guide.text.people': 'Envía un solo enlace. Cada persona que lo abra elige un nombre y una contraseña.',
-  'guide.text.machine': 'Cada ordenador que se une acelera las conversiones. Con tres, uno puede fallar y todo sigue funcionando.',
+  'guide.text.machine': 'Cada ordenador que se une acelera las conversiones. Con tres, uno puede fallar y tus subidas se siguen reproduciendo. Una carpeta de un servidor necesita ese servidor, salvo que actives sus copias.',
   'guide.folder': 'Elegir una carpeta del servidor',
   'guide.upload': 'Subir archivos',
   'guide.signup': 'Quién puede registrarse',

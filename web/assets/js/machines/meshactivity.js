@@ -16,12 +16,17 @@ import { Empty, icon } from '../ui/components.js';
 
 const grace = 90; // seconds until a missing node's files are reported as lacking copies
 
+/** Kinds of findings that mean that some files have no second copy, with the key of their hint. @type {Record<string, string>} */
+const uncopied = { alone: 'alone', lost: 'lost', waiting: 'single', refused: 'single', external: 'external' };
+
 /** @param {{store: Store, findings: Finding[], sources: import('../settings/sources.js').Source[]}} props */
 export function Storage({ store: { files_bytes: files, room_bytes: room, full_in_seconds: full = 0 }, findings, sources }) {
   const lacking = findings.find(({ kind }) => kind === 'copies');
   const isWaiting = !lacking && files > 0 && findings.some(({ kind, for_seconds: since = 0 }) => ['gone', 'off', 'silent'].includes(kind) && since < grace);
   const isUnread = sources.some(({ copies, unhashed = 0 }) => copies > 0 && unhashed > 0);
-  const why = (isWaiting && t('store.copies.soon')) || (isUnread && t('store.copies.unread'));
+  const cause = Object.keys(uncopied).find((name) => findings.some(({ kind }) => kind === name));
+  const why = (isWaiting && t('store.copies.soon')) || (cause && t('store.copies.' + uncopied[cause])) || (isUnread && t('store.copies.unread'));
+  const amount = cause === 'alone' ? 'store.copies.every' : why ? 'store.copies.some' : 'store.copies.none';
   const { bytes: size = 0, left_seconds: left = 0 } = lacking ?? {};
   return h('section', { class: 'card dash-card', id: 'storage', 'aria-labelledby': 'storage-title' },
     h('h2', { id: 'storage-title' }, t('store.title')),
@@ -33,7 +38,7 @@ export function Storage({ store: { files_bytes: files, room_bytes: room, full_in
       h(Fact, {
         what: 'copies', name: t('store.copies'),
         hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t('store.copies.all'),
-      }, lacking ? bytes(size) : t(why ? 'store.copies.some' : 'store.copies.none'))));
+      }, lacking ? bytes(size) : t(amount))));
 }
 
 /** @param {{what: string, name: string, hint: string, children?: import('../ui/components.js').Children}} props */
