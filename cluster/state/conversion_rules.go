@@ -78,7 +78,7 @@ func (c AddRule) level() int {
 	if c.Rule.AllowsHelpers {
 		return FilmLevel
 	}
-	return AutomationLevel
+	return c.Rule.Preset.level()
 }
 
 func (c AddRule) apply(t *tx) (string, error) {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/json"
 	"iter"
 	"regexp"
@@ -17,10 +18,22 @@ const MaxPresets = 100
 // A Preset is a format with options that a user has saved under a name.
 type Preset struct {
 	Owner   UserID          `json:"owner,omitempty"` // empty if it is offered to everybody
-	Name    string          `json:"name"`
-	Kind    string          `json:"kind"` // of the format: audio or video
+	Name    string          `json:"name"`            // its key: see [PresetKey]
+	Title   string          `json:"title,omitempty"` // the name as the user wrote it, if that differs; since [FilmLevel]
+	Kind    string          `json:"kind"`            // of the format: audio or video
 	Format  string          `json:"format"`
 	Options json.RawMessage `json:"options"` // validated; only ffmpeg reads them
+}
+
+// DisplayName returns the name that users see.
+func (p Preset) DisplayName() string { return cmp.Or(p.Title, p.Name) }
+
+// level returns the first format level that can store the preset.
+func (p Preset) level() int {
+	if p.Title != "" {
+		return FilmLevel
+	}
+	return AutomationLevel
 }
 
 var presets = table[Preset]{Table: memdb.Table[Preset]{
@@ -41,7 +54,7 @@ type SavePreset struct {
 	Preset Preset `json:"preset"`
 }
 
-func (SavePreset) level() int { return AutomationLevel }
+func (c SavePreset) level() int { return c.Preset.level() }
 
 func (c SavePreset) apply(t *tx) (string, error) {
 	p, owner := c.Preset, key(string(c.Preset.Owner))
@@ -74,7 +87,7 @@ func (c RemovePreset) apply(t *tx) (string, error) {
 	return p.Name, nil
 }
 
-// Preset returns the user's preset with a name, or else the one that is offered to everybody.
+// Preset returns the user's preset with a key, or else the one that is offered to everybody.
 func (v *View) Preset(user UserID, name string) (Preset, bool) {
 	if !presetName.MatchString(name) {
 		return Preset{}, false
@@ -85,7 +98,7 @@ func (v *View) Preset(user UserID, name string) (Preset, bool) {
 	return deref(presets.Get(v.records, "id", key("", name)))
 }
 
-// PresetsOf yields the owner's presets by name. An empty owner gives those for everybody.
+// PresetsOf yields the owner's presets by key. An empty owner gives those for everybody.
 func (v *View) PresetsOf(owner UserID) iter.Seq[*Preset] {
 	return presets.Each(v.records, "id", key(string(owner)))
 }

@@ -65,11 +65,11 @@ func (t *tx) addVersion(r *ConversionRule, f RuleFile, of *Media, j *Job, out Co
 	m := &Media{ID: id, Owner: r.Owner, Content: out, CreatedAt: f.At, Created: t.index, Modified: t.index, From: j.ID, Shelved: true}
 	m.Derived = t.derivedFrom(out.Blob.Ref)
 	m.Original = t.records.firstOriginal(of.ID, out)
-	tail := "_" + r.Preset.Name + "." + r.Preset.Format
+	tail := "_" + r.Preset.DisplayName() + "." + r.Preset.Format
 	name := truncateUTF8(stemOf(j.Input.Name, j.Input.Stem), MaxNameLen-len(tail)) + tail
 	t.nameAfterFile(m, name)
 	dir, _ := cutPath(t.view().PathOf(t.view().ParentOf(of)))
-	if where := path.Join(VersionsFolder, r.Preset.Name, dir, name); CheckPath(where) == nil {
+	if where := path.Join(VersionsFolder, r.Preset.DisplayName(), dir, name); CheckPath(where) == nil {
 		_ = t.place(m, where, true) // without a path, it is placed like any other conversion
 	}
 	f.State, f.Version, f.Output, f.Size, f.Failures = HasVersion, m.ID, out.Blob.Ref, out.Blob.Size, 0

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+
+	"malla/cluster/state"
 )
 
 // Values of Preset.Source.
@@ -24,6 +26,9 @@ type Preset struct {
 	Label   string          `json:"label,omitempty"` // short description of a built-in preset
 }
 
+// HasName reports whether the server takes name for this preset's name.
+func (p Preset) HasName(name string) bool { return state.PresetKey(p.Name) == state.PresetKey(name) }
+
 // PresetList has the built-in presets, those for everybody, and the caller's own.
 type PresetList struct {
 	Presets []Preset `json:"presets"`
@@ -31,11 +36,12 @@ type PresetList struct {
 
 // NewPreset saves a preset. It replaces one of the same name.
 type NewPreset struct {
-	Name      string          `json:"name"`                // up to 40 letters from a to z, digits, - and _
-	Format    string          `json:"format,omitempty"`    // optional with based_on
+	Name      string          `json:"name"`                // up to 40 characters, without slashes; case does not matter when it is used
+	Format    string          `json:"format,omitempty"`    // optional with based_on or renames
 	Options   json.RawMessage `json:"options,omitempty"`   // an object, as in POST /convert
 	BasedOn   string          `json:"based_on,omitempty"`  // another preset, whose format and options are copied
 	Everybody bool            `json:"everybody,omitempty"` // offer it to all users (administrators)
+	Renames   string          `json:"renames,omitempty"`   // its former name; without format and based_on, it keeps its format and options
 }
 
 // Presets lists the presets that the user can use.

@@ -11,9 +11,10 @@ import (
 
 // PresetsCmd manages presets.
 type PresetsCmd struct {
-	List PresetsListCmd `cmd:"" default:"1" help:"List the presets that you can use."`
-	Save PresetsSaveCmd `cmd:"" help:"Save a format with options under a name."`
-	Rm   PresetsRmCmd   `cmd:"" help:"Delete presets."`
+	List   PresetsListCmd   `cmd:"" default:"1" help:"List the presets that you can use."`
+	Save   PresetsSaveCmd   `cmd:"" help:"Save a format with options under a name."`
+	Rename PresetsRenameCmd `cmd:"" help:"Rename a preset."`
+	Rm     PresetsRmCmd     `cmd:"" help:"Delete presets."`
 }
 
 // Help is shown by --help.
@@ -21,7 +22,7 @@ func (PresetsCmd) Help() string {
 	return `A preset is a format with options. Use it with malla convert --purpose, or in a rule.
 
     malla presets save car mp3 --bitrate 128k
-    malla presets save tablet --based-on phone --resolution 1080p
+    malla presets save "Kids tablet" --based-on phone --resolution 1080p
     malla convert song.flac --purpose car`
 }
 
@@ -70,6 +71,23 @@ func (c PresetsSaveCmd) Run(env *Env, s *session) (err error) {
 		return err
 	}
 	return c.print(env, p, "saved %s: %s %s\n", sanitize(p.Name), sanitize(p.Format), sanitize(string(p.Options)))
+}
+
+// PresetsRenameCmd renames a preset.
+type PresetsRenameCmd struct {
+	Remote
+	Name      string `arg:"" help:"Name of the preset. Rules that use it continue, under the old name."`
+	NewName   string `arg:"" help:"Its new name."`
+	Everybody bool   `help:"Rename one for all users (administrators)."`
+}
+
+// Run renames the preset.
+func (c PresetsRenameCmd) Run(env *Env, s *session) error {
+	p, err := s.SavePreset(env.ctx, api.NewPreset{Name: c.NewName, Renames: c.Name, Everybody: c.Everybody})
+	if err != nil {
+		return err
+	}
+	return c.print(env, p, "renamed %s to %s\n", sanitize(c.Name), sanitize(p.Name))
 }
 
 // PresetsRmCmd deletes presets.

@@ -133,8 +133,8 @@ func (c *TranscodeCmd) learnPreset(env *Env, s *session) error {
 		return err
 	}
 	for _, p := range all {
-		if strings.EqualFold(p.Name, c.Purpose) {
-			c.known.Purposes, c.savedOptions = append(c.known.Purposes, api.Purpose{Name: p.Name, Format: p.Format}), string(p.Options)
+		if p.HasName(c.Purpose) {
+			c.known.Purposes, c.savedOptions = append(c.known.Purposes, api.Purpose{Name: c.Purpose, Format: p.Format}), string(p.Options)
 		}
 	}
 	return nil

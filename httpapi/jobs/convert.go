@@ -212,6 +212,9 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	return all, nil
 }
 
+// normalName returns the name of a format or a codec as malla spells it.
+func normalName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+
 // withOutput completes a conversion. field names where the request has the name of the preset.
 func (c call) withOutput(to state.Conversion, field string, out api.Output) (_ state.Conversion, err error) {
 	if out.OutputFormat == "" && out.Preset == "" {

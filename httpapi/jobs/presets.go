@@ -18,7 +18,7 @@ func presetOf(p *state.Preset) api.Preset {
 	if p.Owner == "" {
 		source = api.SharedPreset
 	}
-	return api.Preset{Name: p.Name, Source: source, Kind: p.Kind, Format: p.Format, Options: p.Options}
+	return api.Preset{Name: p.DisplayName(), Source: source, Kind: p.Kind, Format: p.Format, Options: p.Options}
 }
 
 // allPresets returns the presets that the caller can use. Their own hide those for everybody.
@@ -28,11 +28,13 @@ func (c call) allPresets() (all []api.Preset) {
 		all = append(all, api.Preset{Name: p.Name, Source: api.BuiltInPreset, Kind: p.Kind, Format: p.Format, Options: p.Options, Label: p.Label})
 	}
 	for _, owner := range []state.UserID{"", c.UserID()} {
+		first := len(all)
 		for p := range c.View().PresetsOf(owner) {
 			if used, _ := c.View().Preset(c.UserID(), p.Name); used.Owner == owner {
 				all = append(all, presetOf(p))
 			}
 		}
+		slices.SortStableFunc(all[first:], func(a, b api.Preset) int { return strings.Compare(state.Folded(a.Name), state.Folded(b.Name)) })
 	}
 	return all
 }
@@ -46,11 +48,9 @@ func (c call) isBuiltIn(name string) bool {
 	return slices.ContainsFunc(c.Formats.Purposes, func(p api.Purpose) bool { return p.Name == name })
 }
 
-func normalName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
-
 // usePreset sets the preset of a conversion. field names where the request has its name, which may be empty.
 func (c call) usePreset(to *state.Conversion, field, name string) error {
-	if name = normalName(name); name == "" || c.isBuiltIn(name) {
+	if name = state.PresetKey(name); name == "" || c.isBuiltIn(name) {
 		to.Purpose = name
 		return nil
 	}
@@ -83,10 +83,31 @@ func (c call) savePreset() error {
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
-	name := normalName(ask.Name)
+	name, title, err := state.ParsePresetName(ask.Name)
+	if err != nil {
+		return err
+	}
+	if c.View().Level() < state.FilmLevel && name == strings.ToLower(title) {
+		title = "" // such a mesh can save it in lower case
+	}
+	owner, err := c.presetOwner(ask.Everybody)
+	if err != nil {
+		return err
+	}
+	old, err := c.renamedPreset(owner, ask.Renames, name)
+	if err != nil {
+		return err
+	}
+	if old != nil && ask.Format == "" && ask.BasedOn == "" {
+		if ask.Format = old.Format; len(ask.Options) == 0 {
+			ask.Options = old.Options
+		}
+	}
 	switch {
 	case c.isBuiltIn(name):
 		return state.InvalidField("name", "is that of a built-in preset: choose another, such as my-%s", name)
+	case ask.Format == "" && ask.BasedOn == "" && ask.Renames != "":
+		return state.Errorf(state.NotFound, "no such preset")
 	case ask.Format == "" && ask.BasedOn == "":
 		return state.InvalidField("format", "is missing: specify a format, or another preset in based_on")
 	}
@@ -94,14 +115,37 @@ func (c call) savePreset() error {
 	if err != nil {
 		return renamed(err, func(field string) string { return cmp.Or(map[string]string{"output_format": "format"}[field], field) })
 	}
-	if p.Owner, err = c.presetOwner(ask.Everybody); err != nil {
-		return err
-	}
-	p.Name = name
+	p.Owner, p.Name, p.Title = owner, name, title
 	if _, err := c.Propose(state.SavePreset{Preset: p}); err != nil {
 		return err
 	}
+	if old != nil && old.Name != name {
+		if _, err := c.Propose(state.RemovePreset{Owner: owner, Name: old.Name}); err != nil {
+			return err
+		}
+	}
 	return c.SendJSON(presetOf(&p))
+}
+
+// renamedPreset returns the owner's preset with the name former, which is to get the key to. It returns nil if there is
+// none, as when a request is repeated.
+func (c call) renamedPreset(owner state.UserID, former, to string) (*state.Preset, error) {
+	from := state.PresetKey(former)
+	if from == "" {
+		return nil, nil
+	}
+	c.CatchUp()
+	old, found := c.View().Preset(owner, from)
+	other, isTaken := c.View().Preset(owner, to)
+	switch {
+	case found && old.Owner != owner, c.isBuiltIn(from):
+		return nil, state.InvalidField("renames", "must be one of your own presets or, with everybody, one for all users")
+	case !found:
+		return nil, nil
+	case from != to && isTaken && other.Owner == owner:
+		return nil, &state.Error{Kind: state.Conflict, Field: "name", Msg: "is that of another preset: choose another"}
+	}
+	return &old, nil
 }
 
 // presetOwner returns the owner of a preset that the caller saves or deletes.
@@ -116,7 +160,7 @@ func (c call) presetOwner(everybody bool) (state.UserID, error) {
 }
 
 func (c call) deletePreset() error {
-	name, everybody := normalName(c.Param("name")), c.Query("everybody")
+	name, everybody := state.PresetKey(c.Param("name")), c.Query("everybody")
 	if everybody != "" && everybody != "true" && everybody != "false" {
 		return state.InvalidField("everybody", "must be true or false")
 	}

@@ -44,7 +44,11 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 	if r.Preset, err = c.resolved("preset", api.Output{Preset: ask.Preset}); err != nil {
 		return r, err
 	}
-	if r.Preset.Name = normalName(ask.Preset); r.Replace && r.Preset.Kind == "video" {
+	r.Preset.Name = state.PresetKey(ask.Preset)
+	if saved, ok := c.View().Preset(c.UserID(), r.Preset.Name); ok {
+		r.Preset.Title = saved.Title
+	}
+	if r.Replace && r.Preset.Kind == "video" {
 		r.MinSSIM = cmp.Or(ask.MinSSIM, defaultMinSSIM)
 	}
 	if r.Preset.Kind != "video" && (r.NextEpisodes > 0 || r.If.MinHeight > 0 || r.If.MaxHeight > 0) {
@@ -74,7 +78,7 @@ func checkRuleFields(ask *api.NewRule) error {
 		return state.InvalidField("folder", "send only one of folder, playlist and next_episodes")
 	case hasFolder && *ask.Folder == "":
 		return state.InvalidField("folder", "is empty: specify a path, or / for the whole library")
-	case normalName(ask.Preset) == "":
+	case state.PresetKey(ask.Preset) == "":
 		return state.InvalidField("preset", "is missing: specify one from GET /presets, such as phone")
 	case ask.NextEpisodes < 0 || ask.NextEpisodes > state.MaxNextEpisodes:
 		return state.InvalidField("next_episodes", "must be from 1 to %d", state.MaxNextEpisodes)
@@ -239,7 +243,7 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 		NewRule: api.NewRule{
 			Playlist:     string(r.Playlist),
 			NextEpisodes: r.NextEpisodes,
-			Preset:       r.Preset.Name,
+			Preset:       r.Preset.DisplayName(),
 			MaxBytes:     r.MaxBytes,
 			Replace:      r.Replace,
 			MinSSIM:      r.MinSSIM,

@@ -16,7 +16,7 @@ import (
 func parseRequest(ask state.Conversion) (spec.Request, error) {
 	format := strings.ToLower(ask.Format)
 	if p := ask.Preset; p != nil {
-		return spec.ParseWithPreset(p.Name, p.Format, p.Options, format, ask.Options)
+		return spec.ParseWithPreset(p.DisplayName(), p.Format, p.Options, format, ask.Options)
 	}
 	return spec.ParseRequest(ask.Purpose, format, ask.Options)
 }

@@ -54,7 +54,7 @@ func TestPresetInABrowser(t *testing.T) {
 	do(t, page, "choose a format", click("#select-all"), click("#selection-convert"), present(offered("flac")), chromedp.SetValue(chromedp.CSS("#convert-format"), "flac"))
 	do(t, page, "save it as a preset", click("#convert-save"), visible("#sheet-name"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Mine"), click("#sheet-submit"), hidden("#sheet"))
 	do(t, page, "convert with it", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"), click(`[data-part="presets"]`))
-	mentions(t, page, "#presets", "mine")
+	mentions(t, page, "#presets", "Mine")
 	if jobs, err := ana.Jobs(t.Context(), "", 0); err != nil || len(jobs) != 1 || jobs[0].OutputFormat != "flac" {
 		t.Errorf("got %+v, %v, want length 1 and jobs[0].OutputFormat \"flac\"", jobs, err)
 	}

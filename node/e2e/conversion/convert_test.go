@@ -43,7 +43,7 @@ func TestConvertWithPresetsAndSeveralOutputs(t *testing.T) {
 	root, ana := node.Admin(), withSong(t, node.User("ana"))
 	must(root.SavePreset(ctx, api.NewPreset{Name: "Speech", BasedOn: "podcast", Options: json.RawMessage(`{"channels": 1}`), Everybody: true}))
 	must(root.SavePreset(ctx, api.NewPreset{Name: "private", Format: "ogg"}))
-	if all := must(ana.Presets(ctx)); all[0].Source != api.BuiltInPreset || all[len(all)-1].Name != "speech" || all[len(all)-2].Source != api.BuiltInPreset {
+	if all := must(ana.Presets(ctx)); all[0].Source != api.BuiltInPreset || all[len(all)-1].Name != "Speech" || all[len(all)-2].Source != api.BuiltInPreset {
 		t.Errorf("got %+v, want first %q, and speech after the last %q", all, api.BuiltInPreset, api.BuiltInPreset)
 	}
 	outputs := func(all ...api.Output) api.ConvertRequest {

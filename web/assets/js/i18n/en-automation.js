@@ -9,7 +9,7 @@ export default {
   'presets.save': 'Save as preset',
   'presets.saveConfirm': 'Save',
   'presets.name': 'Name',
-  'presets.name.hint': 'Letters from a to z, digits, - and _. It replaces your preset of that name.',
+  'presets.name.hint': 'It replaces your preset of that name.',
   'presets.everybody': 'Offer to everybody',
   'presets.source.built_in': 'Built in',
   'presets.source.everybody': 'For everybody',

@@ -9,7 +9,7 @@ export default {
   'presets.save': 'Guardar como preajuste',
   'presets.saveConfirm': 'Guardar',
   'presets.name': 'Nombre',
-  'presets.name.hint': 'Letras de la a a la z, dígitos, - y _. Sustituye a tu preajuste con ese nombre.',
+  'presets.name.hint': 'Sustituye a tu preajuste con ese nombre.',
   'presets.everybody': 'Ofrecer a todos',
   'presets.source.built_in': 'Integrado',
   'presets.source.everybody': 'Para todos',

@@ -225,6 +225,9 @@ export const messages = {
   'choose one of %s': 'elige entre {1}',
   'must have 1 to 40 letters from a to z, digits, - or _, such as my-tablet': 'debe tener de 1 a 40 letras de la a a la z, dígitos, - o _, como mi-tableta',
   'is that of a built-in preset: choose another, such as my-%s': 'es el de un ajuste incluido: elige otro, como mi-{1}',
+  'is that of another preset: choose another': 'es el de otro ajuste: elige otro',
+  'must have 1 to %d characters, without slashes or a dot at the start, such as Kids tablet':
+    'debe tener de 1 a {1} caracteres, sin barras ni un punto al principio, como Tableta infantil',
   'there are %d presets already: delete one': 'ya hay {1} ajustes: elimina uno',
   'you have %d rules already: delete one': 'ya tienes {1} reglas: elimina una',
   'is for audio, so it takes no videos: choose another': 'es para audio, así que no admite vídeos: elige otro',
