@@ -82,7 +82,7 @@ var mayImport = map[string][]string{
 	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
-	"httpapi/cli": {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
+	"httpapi/cli": {"httpapi/api", "httpapi/cli/screen", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
 		"node/library/sidecar",                                                                // for the names of subtitle files
 		"node/library", "node/media", "node/filefilter", "cluster/state", "cluster/joincode"}, // media for the audio of earlier results, blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
@@ -152,7 +152,9 @@ var mayImport = map[string][]string{
 	"node/stream/transcode/transcodetest": {"node/media", "node/stream/transcode", "node/ffmpeg", "node/ffmpeg/ffmpegtest", "node/media/mediatest"},
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
-	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
+	"node/demo":       {"httpapi/api", "httpapi/cli/screen", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
+
+	"httpapi/cli/screen": {"httpapi/api"},
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob

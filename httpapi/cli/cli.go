@@ -27,6 +27,7 @@ import (
 	"golang.org/x/term"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // Commands holds all client commands.
@@ -283,6 +284,12 @@ func (e *Env) terminal() (*os.File, bool) {
 func isTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// canDraw reports whether w is a terminal on which progress can be redrawn.
+func canDraw(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	return ok && screen.CanDraw(f)
 }
 
 // printJSON prints v as JSON, followed by a newline.

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // A dryRunResult is the line of --dry-run --json for one file and one output.
@@ -67,7 +67,7 @@ func (t *transcoder) dryRun(ctx context.Context) (err error) {
 	}
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	hide := t.report.showProgress()
+	hide := t.showProgress(ctx)
 	leftOut := t.plan.pairs(work, func(pair transcodePair) {
 		f := &transcodeFile{transcoder: t, transcodePair: pair}
 		finished, err := f.checkDestination(work)
@@ -109,17 +109,17 @@ func (f *transcodeFile) showPlan(ctx context.Context) error {
 	return f.report.planned(f.transcodePair, planned)
 }
 
-func (r *transcodeReport) planned(pair transcodePair, planned api.ConversionPlan) error {
+func (r *transcodeReport) planned(pair transcodePair, planned api.ConversionPlan) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.active = slices.DeleteFunc(r.active, func(s *transcodeStatus) bool { return s.from == pair.from })
+	r.display.Update(func(b *screen.Board) { b.Remove(pair.from) })
 	r.passed += pair.size
-	r.erase()
 	result := dryRunResult{pair.from, pair.to, planned}
 	if r.json {
 		return r.env.printJSON(result)
 	}
-	return result.print(r.env.Stdout)
+	r.display.Above(func() { err = result.print(r.env.Stdout) })
+	return err
 }
 
 func (r dryRunResult) print(w io.Writer) error {

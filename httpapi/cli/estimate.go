@@ -65,7 +65,6 @@ func (r *transcodeReport) estimated(pair transcodePair, job *api.Job) {
 	r.total.ExpectedSize += job.Expected.Size
 	r.total.ExpectedSeconds = api.Round2(r.total.ExpectedSeconds + job.Expected.Seconds)
 	if !r.json {
-		r.erase()
-		fmt.Fprintln(r.env.Stdout, sanitize(pair.from+": "+estimateText(*job)))
+		r.display.Println(r.env.Stdout, pair.from+": "+estimateText(*job))
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -9,8 +8,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // JobCmd shows one conversion.
@@ -23,7 +22,7 @@ type JobCmd struct {
 // Help is shown by --help.
 func (JobCmd) Help() string {
 	return `Shows the status of a conversion and its reason, and each task with its node, attempt
-and time. --watch leaves out finished tasks.
+and time. --watch shows what each node does, the time left and the expected size.
 
     malla job 4KZ7QJ
     malla job 4KZ7QJ --watch
@@ -42,40 +41,7 @@ func (c JobCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(job)
 	}
-	return printJob(env.Stdout, s.withRefs(env.ctx, job)[0], job.Tasks)
-}
-
-// watch shows the job whenever it changes: redrawn on a terminal, otherwise one line per change. An
-// interrupt stops watching, but not the job.
-func (c JobCmd) watch(env *Env, s *session) error {
-	shown := ""
-	var outage outage
-	redraw := isTerminal(env.Stdout) && !c.JSON
-	for {
-		job, err := s.Job(env.ctx, c.Job)
-		if outage.retry(env.ctx, err) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		text, err := json.Marshal(job)
-		if err != nil {
-			return err
-		}
-		if string(text) != shown {
-			shown = string(text)
-			if err := c.show(env, s, job, redraw); err != nil {
-				return err
-			}
-		}
-		if job.Ended() {
-			return jobError(job)
-		}
-		if !retry.Sleep(env.ctx, watchEvery) {
-			return env.ctx.Err()
-		}
-	}
+	return printJob(env.Stdout, s.withRefs(env.ctx, job)[0])
 }
 
 // jobError returns why a job that has ended has no result, or nil if it has one.
@@ -89,48 +55,25 @@ func jobError(job api.Job) error {
 	return nil
 }
 
-func (c JobCmd) show(env *Env, s *session, job api.Job, redraw bool) error {
-	switch {
-	case c.JSON:
-		return env.printJSON(job)
-	case redraw:
-		job = s.withRefs(env.ctx, job)[0]
-		fmt.Fprint(env.Stdout, "\x1b[H\x1b[2J") // clear the screen
-		return printJob(env.Stdout, job, runningTasks(job.Tasks))
-	}
-	_, err := fmt.Fprintln(env.Stdout, sanitize(jobLine(job)))
-	return err
-}
-
-// runningTasks returns the tasks that are in progress.
-func runningTasks(tasks []api.Task) []api.Task {
-	var now []api.Task
-	for _, k := range tasks {
-		if k.State == "assigned" {
-			now = append(now, k)
-		}
-	}
-	return now
-}
-
 // jobLine returns a one-line summary of a job.
 func jobLine(j api.Job) string {
 	words := append([]string{statusText(j), fmt.Sprintf("%.0f%%", j.Progress)}, progressDetails(j)...)
+	words = append(words, screen.Forecast(j)...)
 	if j.Error != "" && !j.Canceled {
 		words = append(words, j.Error)
 	}
 	return strings.Join(words, ", ")
 }
 
-// printJob prints a job and the given tasks.
-func printJob(w io.Writer, j api.Job, tasks []api.Task) error {
-	if err := aligned(w, jobFacts(j)); err != nil || len(tasks) == 0 {
+// printJob prints a job and its tasks.
+func printJob(w io.Writer, j api.Job) error {
+	if err := aligned(w, jobFacts(j)); err != nil || len(j.Tasks) == 0 {
 		return err
 	}
 	fmt.Fprintln(w)
-	rows := [][]string{{"PIECE", "KIND", "STATE", "DONE", "NODE", "ATTEMPT", "TOOK", "REMARKS"}}
-	for _, k := range tasks {
-		rows = append(rows, taskRow(k))
+	rows := [][]string{{"SEGMENT", "KIND", "STATE", "DONE", "NODE", "ATTEMPT", "TOOK", "REMARKS"}}
+	for _, k := range j.Tasks {
+		rows = append(rows, taskRow(j, k))
 	}
 	if err := table(w, rows); err != nil || len(j.Scenes) == 0 || !j.Ended() {
 		return err
@@ -173,6 +116,9 @@ func jobFacts(j api.Job) [][]string {
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))
 	}
+	if j.TimeSaved >= 1 {
+		add("Saved", "about "+formatDuration(j.TimeSaved)+", by the other machines")
+	}
 	if j.Expected == nil {
 		add("Quality", qualityText(j))
 	}
@@ -191,7 +137,11 @@ func aligned(w io.Writer, rows [][]string) error {
 }
 
 // taskRow returns the table row for a task.
-func taskRow(k api.Task) []string {
+func taskRow(j api.Job, k api.Task) []string {
+	segment := ""
+	if n := screen.SegmentNumber(j, k); n > 0 {
+		segment = fmt.Sprint(n)
+	}
 	var remarks []string
 	if k.Speed > 0 {
 		remarks = append(remarks, fmt.Sprintf("%.1fx", k.Speed))
@@ -206,7 +156,7 @@ func taskRow(k api.Task) []string {
 		remarks = append(remarks, fmt.Sprintf("attempt %d on %s %s: %s", try.Number, try.Node, try.Cause, try.Reason))
 	}
 	return []string{
-		fmt.Sprint(k.Seq + 1), k.Kind, k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt),
+		segment, k.Kind, k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt),
 		formatSeconds(k.Took), strings.Join(remarks, "; "),
 	}
 }

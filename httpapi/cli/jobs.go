@@ -158,7 +158,7 @@ func (o *outage) retry(ctx context.Context, err error) bool {
 // unreachable is an error.
 func (c JobsCmd) watch(env *Env, s *session) error {
 	shown := map[string]string{} // job -> its JSON
-	redraw := isTerminal(env.Stdout) && !c.JSON
+	redraw := canDraw(env.Stdout) && !c.JSON
 	var outage outage
 	for first := true; ; first = false {
 		jobs, err := c.list(env, s)

@@ -3,31 +3,17 @@ package cli
 import (
 	"fmt"
 	"io"
-	"strings"
 	"text/tabwriter"
 	"time"
-	"unicode"
 
 	"github.com/dustin/go-humanize"
 	"github.com/schollz/progressbar/v3"
-	"golang.org/x/text/unicode/norm"
+
+	"malla/httpapi/cli/screen"
 )
 
-// sanitize makes text from the server safe for a terminal. Names and tags may contain control
-// characters that move the cursor, or worse. Combining accents are composed, because they would
-// misalign tables. Zero-width joiners and non-joiners are kept, because Persian words and some
-// emoji need them.
-func sanitize(s string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case unicode.IsPrint(r), r == '\u200c', r == '\u200d':
-			return r
-		case unicode.Is(unicode.Zs, r):
-			return ' '
-		}
-		return '\uFFFD'
-	}, norm.NFC.String(s))
-}
+// sanitize makes text from the server safe for a terminal.
+func sanitize(s string) string { return screen.Printable(s) }
 
 func fileCount(n int) string {
 	if n == 1 {
@@ -68,11 +54,7 @@ func formatDuration(seconds float64) string {
 	if seconds <= 0 {
 		return "-"
 	}
-	n := int(seconds + 0.5)
-	if n < 3600 {
-		return fmt.Sprintf("%d:%02d", n/60, n%60)
-	}
-	return fmt.Sprintf("%d:%02d:%02d", n/3600, n/60%60, n%60)
+	return screen.Clock(seconds)
 }
 
 // formatTime formats a time in the local time zone.
@@ -95,7 +77,7 @@ func (e *Env) percentBar(what string, quiet bool) *progressbar.ProgressBar {
 }
 
 func (e *Env) bar(total int64, what string, quiet bool, options ...progressbar.Option) *progressbar.ProgressBar {
-	visible := !quiet && isTerminal(e.Stderr)
+	visible := !quiet && canDraw(e.Stderr)
 	return progressbar.NewOptions64(total, append(options,
 		progressbar.OptionSetWriter(e.Stderr), progressbar.OptionSetVisibility(visible),
 		progressbar.OptionSetDescription(sanitize(what)), progressbar.OptionSetWidth(30),

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"malla/httpapi/cli/screen"
 )
 
 // A Progress shows the progress of work of unknown size. On a terminal it updates one line;
@@ -19,7 +21,7 @@ type Progress struct {
 
 // NewProgress returns a Progress that writes to w.
 func NewProgress(w io.Writer) *Progress {
-	p := &Progress{w: w, terminal: isTerminal(w), every: 10 * time.Second, lastShown: time.Now()}
+	p := &Progress{w: w, terminal: canDraw(w), every: screen.LogEvery, lastShown: time.Now()}
 	if p.terminal {
 		p.every = 200 * time.Millisecond
 	}

@@ -72,7 +72,7 @@ func (f *transcodeFile) convertDuringUpload(ctx context.Context, file io.ReaderA
 		if err != nil || job.Ended() {
 			return
 		}
-		f.report.update(f.transcodePair, func(s *transcodeStatus) { s.fraction, s.nodes = job.Progress/100, workByNode(job) })
+		f.report.encoding(f.transcodePair, job)
 	}
 }
 

@@ -146,7 +146,9 @@ func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err
 		if job, err = persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, id, 1) }); err != nil {
 			break
 		}
-		f.report.encoding(f.transcodePair, job)
+		if f.report.encoding(f.transcodePair, job); job.Waiting != "" {
+			f.report.noticeOnce("Waiting. " + job.Waiting)
+		}
 		if err = f.checkSource(ctx); job.InputSHA256 != f.source.SHA256 {
 			err = errSourceChanged
 		}
@@ -226,7 +228,7 @@ func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
 	f.source, _ = statFile(f.from)
 	hash := sync.OnceValues(func() (string, error) { return hashFile(ctx, f.from) })
 	go hash() // during the upload, so that the disk is read once
-	f.report.transferring(f.transcodePair, "reading", 0, 0)
+	f.report.reading(f.transcodePair)
 	if len(f.candidates) == 1 && f.size >= earlyFile && !f.reused {
 		f.beginEarly(ctx, f.candidates[0].ID)
 	}
@@ -264,7 +266,7 @@ func (f *transcodeFile) upload(ctx context.Context, early bool) (api.KnownInput,
 		}
 	}
 	up := api.File{Name: filepath.Base(f.from), Body: sourceReader{file, fail}, Size: f.source.Size, Temporary: true}
-	up.Progress = func(sent int64) { f.report.transferring(f.transcodePair, "uploading", sent, up.Size) }
+	up.Progress = func(sent int64) { f.report.uploading(f.transcodePair, sent, up.Size) }
 	remember := func(string) {}
 	up.Started = func(location string) {
 		up.Location = location

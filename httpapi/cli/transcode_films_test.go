@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	"malla/node"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
@@ -81,8 +82,8 @@ func TestTranscodeSplitsRealFilmsAndKeepsTheirSound(t *testing.T) {
 
 func (r *transcodeRig) wantEncodedOnce(job api.Job) {
 	r.t.Helper()
-	if job.Segments < 3 || job.Redone != "" || len(workByNode(job)) < 2 {
-		r.t.Errorf("got %d segments on %d nodes: %s, want several of both", job.Segments, len(workByNode(job)), job.Whole)
+	if job.Segments < 3 || job.Redone != "" || len(screen.SharesOf(job)) < 2 {
+		r.t.Errorf("got %d segments on %d nodes: %s, want several of both", job.Segments, len(screen.SharesOf(job)), job.Whole)
 	}
 	for _, k := range job.Tasks {
 		if k.Attempt != 1 {

@@ -32,7 +32,7 @@ func (diskFullError) Unwrap() error   { return syscall.ENOSPC }
 
 // provideLocally lets the temporary node read the source.
 func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
-	f.report.transferring(f.transcodePair, "reading", 0, 0)
+	f.report.reading(f.transcodePair)
 	file, err := os.Open(f.from)
 	if err != nil {
 		return withoutPath(err)

@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // A transcodeReport prints the progress and the results of malla transcode.
@@ -20,14 +23,14 @@ type transcodeReport struct {
 	files        int   // all sources
 	bytes        int64 // their size
 	began        time.Time
+	display      *screen.Display // prints all but JSON
 
 	mu       sync.Mutex // guards the fields below, and the output
 	total    transcodeSummary
 	passed   int64 // bytes of the sources that were skipped or failed
 	failures []error
-	active   []*transcodeStatus // oldest first
+	work     meshWork
 	noticed  map[string]bool
-	drawn    int // lines of progress on the terminal
 }
 
 // maxListedFailures bounds the list at the end. Later failures are printed when they happen.
@@ -59,7 +62,12 @@ type transcodeSummary struct {
 }
 
 func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
+	progress := env.Stderr
+	if json {
+		progress = io.Discard
+	}
 	return &transcodeReport{
+		display: screen.NewDisplay(progress, progress),
 		env:     env,
 		json:    json,
 		folder:  folder,
@@ -69,32 +77,51 @@ func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
 	}
 }
 
-// notice prints a line above the progress.
-func (r *transcodeReport) notice(text string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.printNotice(text)
+func (r *transcodeReport) batch() screen.Batch {
+	t := r.total
+	return screen.Batch{
+		Began: r.began, Files: r.files, Ended: t.Converted + t.Estimated + t.Skipped + t.Failed, Failed: t.Failed,
+		Bytes: r.bytes - r.passed, InputSize: t.InputSize, OutputSize: t.OutputSize + t.ExpectedSize,
+	}
 }
+
+// update changes the progress of a file, which it shows from then on.
+func (r *transcodeReport) update(pair transcodePair, change func(*screen.Board, *screen.File)) {
+	r.display.Update(func(b *screen.Board) { change(b, b.File(pair.from, filepath.Base(pair.from), pair.size)) })
+}
+
+func (r *transcodeReport) reading(pair transcodePair) {
+	r.update(pair, func(*screen.Board, *screen.File) {})
+}
+
+func (r *transcodeReport) uploading(pair transcodePair, done, total int64) {
+	r.update(pair, func(_ *screen.Board, f *screen.File) { f.Upload.Advance(done, total, time.Now()) })
+}
+
+func (r *transcodeReport) downloading(pair transcodePair, done, total int64) {
+	r.update(pair, func(_ *screen.Board, f *screen.File) { f.Download.Advance(done, total, time.Now()) })
+}
+
+func (r *transcodeReport) encoding(pair transcodePair, job api.Job) {
+	r.update(pair, func(b *screen.Board, f *screen.File) { b.SetJob(f, job, time.Now()) })
+}
+
+// notice prints a line above the progress.
+func (r *transcodeReport) notice(text string) { r.display.Println(r.env.Stderr, text) }
 
 func (r *transcodeReport) noticeOnce(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.noticed[text] {
 		r.noticed[text] = true
-		r.printNotice(text)
+		r.notice(text)
 	}
-}
-
-func (r *transcodeReport) printNotice(text string) {
-	r.erase()
-	fmt.Fprintln(r.env.Stderr, sanitize(text))
 }
 
 // ended reports the result for a file. job is nil if the file was not started.
 func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.active = slices.DeleteFunc(r.active, func(s *transcodeStatus) bool { return s.from == pair.from })
 	result := transcodeResult{Source: pair.from, Destination: pair.to, Status: "converted"}
 	if job != nil && job.ID != "" {
 		result.Job, job.Result = job, nil // it is deleted by now
@@ -106,7 +133,7 @@ func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
 		if text := sanitize(pair.from + ": " + err.Error()); len(r.failures) < maxListedFailures {
 			r.failures = append(r.failures, errors.New(text))
 		} else {
-			r.printNotice(text)
+			r.notice(text)
 		}
 	case job == nil:
 		result.Status = "skipped"
@@ -117,6 +144,10 @@ func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
 	default:
 		r.converted(pair, job)
 	}
+	r.display.Update(func(b *screen.Board) {
+		b.Remove(pair.from)
+		b.Batch = r.batch()
+	})
 	if r.json {
 		r.env.printJSON(result)
 	}
@@ -126,26 +157,26 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	r.total.Converted++
 	r.total.InputSize += job.InputSize
 	r.total.OutputSize += job.OutputSize
-	for node, work := range workByNode(*job) {
-		r.total.Nodes[node] += work.done
+	for node, done := range screen.SharesOf(*job) {
+		r.total.Nodes[node] += done
 	}
+	r.work.add(*job)
 	if r.json {
 		return
 	}
-	r.erase()
-	fmt.Fprintln(r.env.Stdout, sanitize(pair.to))
+	r.display.Println(r.env.Stdout, pair.to)
 	if quality := qualityText(*job); quality != "" {
-		r.printNotice("  Quality: " + quality)
+		r.notice("  Quality: " + quality)
 	}
 	file := ""
 	if r.folder {
 		file = pair.from + ": "
 	}
 	for _, note := range job.Notes {
-		r.printNotice("  Note: " + file + note)
+		r.notice("  Note: " + file + note)
 	}
 	if job.Whole != "" {
-		r.printNotice("  Not split: " + file + job.Whole)
+		r.notice("  Not split: " + file + job.Whole)
 	}
 }
 
@@ -155,7 +186,7 @@ func (r *transcodeReport) summary(leftOut map[string]int, format string, stopped
 	if r.json {
 		r.env.printJSON(r.total)
 	} else {
-		for _, line := range r.total.lines() {
+		for _, line := range r.total.lines(r.work.saved()) {
 			r.notice(line)
 		}
 	}
@@ -172,7 +203,7 @@ func (r *transcodeReport) summary(leftOut map[string]int, format string, stopped
 	return stopped
 }
 
-func (s transcodeSummary) lines() (lines []string) {
+func (s transcodeSummary) lines(saved float64) (lines []string) {
 	if s.Converted > 0 {
 		lines = append(lines, fmt.Sprintf("Converted %s in %s: %s to %s (%.0f%%).", fileCount(s.Converted), formatDuration(max(1, s.Seconds)),
 			size(s.InputSize), size(s.OutputSize), 100*float64(s.OutputSize)/float64(s.InputSize)))
@@ -183,6 +214,9 @@ func (s transcodeSummary) lines() (lines []string) {
 	}
 	if len(s.Nodes) > 0 {
 		lines = append(lines, "Segments per node: "+listCounts(s.Nodes)+".")
+	}
+	if saved >= 1 {
+		lines = append(lines, savedText(saved))
 	}
 	if s.Skipped > 0 {
 		lines = append(lines, "Already finished: "+fileCount(s.Skipped)+".")

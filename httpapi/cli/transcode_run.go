@@ -14,6 +14,7 @@ import (
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // A transcoder runs one malla transcode. It works on several files at once, so that their uploads,
@@ -75,7 +76,7 @@ func (t *transcoder) run(ctx context.Context) (err error) {
 
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	hide := t.report.showProgress()
+	hide := t.showProgress(ctx)
 	var running sync.WaitGroup
 	var batch []*transcodeFile
 	leftOut := t.plan.pairs(work, func(pair transcodePair) {
@@ -102,6 +103,15 @@ func (t *transcoder) run(ctx context.Context) (err error) {
 		t.report.notice(t.resumeHint())
 	}
 	return err
+}
+
+// showProgress shows the progress until ctx ends or hide is called.
+func (t *transcoder) showProgress(ctx context.Context) (hide func()) {
+	if t.report.json {
+		return func() {}
+	}
+	t.report.display.Update(func(b *screen.Board) { b.Transfers, b.Batch = t.local == nil, t.report.batch() })
+	return t.report.display.Show(ctx, t.session.Nodes)
 }
 
 func (t *transcoder) resumeHint() string {

@@ -129,7 +129,7 @@ func createPart(destination string) (*os.File, error) {
 
 func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part *os.File) error {
 	h, at := sha256.New(), int64(0)
-	progress := func(at, size int64) { f.report.transferring(f.transcodePair, "downloading", at, size) }
+	progress := func(at, size int64) { f.report.downloading(f.transcodePair, at, size) }
 	_, err := persist(ctx, func() (_ any, err error) {
 		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress) // it has tried all nodes for a while
 		unread := api.Transient(err) || statusOf(err) >= http.StatusInternalServerError || statusOf(err) == http.StatusGone

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -399,19 +398,6 @@ func TestTranscodeOutlivesItsNode(t *testing.T) {
 				r.wantEmptyMesh()
 			})
 		})
-	}
-}
-
-func TestTranscodeProgressShowsEachNode(t *testing.T) {
-	r := newTranscodeReport(&Env{}, false, true)
-	r.files, r.bytes = 2, 200
-	r.encoding(transcodePair{from: "in/a.mkv", size: 100}, api.Job{Progress: 50, Segments: 4, SegmentsDone: 1, Speed: 3, ETA: new(20.0), Tasks: []api.Task{
-		{Kind: "segment", State: "finished", Node: "desk"}, {Kind: "segment", State: "assigned", Node: "desk", Speed: 2},
-		{Kind: "segment", State: "assigned", Node: "laptop", Speed: 1}, {Kind: "segment", State: "waiting", Node: "dead"},
-	}})
-	got := strings.Join(strings.Fields(fmt.Sprintf("%q", r.progressLines(20*time.Second))), " ")
-	if want := `["0 of 2 files, 1:00 left" "a.mkv: 50%, 1 of 4 segments, 3.0x, 0:20 left" " desk 1 done, 1 running, 2.0x" " laptop 0 done, 1 running, 1.0x"]`; got != want {
-		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

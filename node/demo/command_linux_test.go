@@ -67,6 +67,7 @@ func (s *session) startInTerminal() (restored func()) {
 	s.cmd.Stdin, s.cmd.Stdout, s.cmd.Stderr = theirs, theirs, theirs
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	must(s.t, s.cmd.Start())
+	const leaveScreen = "\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l"
 	return func() {
 		if after, err := unix.IoctlGetTermios(fd, unix.TCGETS); err != nil || *after != *before || !bytes.Contains(s.output, []byte(leaveScreen)) {
 			s.t.Errorf("the terminal was not restored: %v", err)

@@ -21,6 +21,7 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	"malla/node/ffmpeg"
 	"malla/node/ports"
 )
@@ -104,7 +105,7 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	}
 	ctx, release := catchSignals(ctx)
 	defer release()
-	d := &demo{cfg: cfg, again: make(chan struct{}, 1), state: state{keys: isInteractive(cfg.In, cfg.Out), began: time.Now()}}
+	d := &demo{cfg: cfg, again: make(chan struct{}, 1), state: state{keys: screen.IsInteractive(cfg.In, cfg.Out), began: time.Now()}}
 	if d.ffmpeg, err = ffmpeg.New(ctx, ffmpeg.Config{}); errors.Is(err, ffmpeg.ErrMissing) && ctx.Err() == nil {
 		return fmt.Errorf("%w\nThe demo needs ffmpeg and ffprobe in PATH: try apt install ffmpeg, or brew install ffmpeg", err)
 	}
@@ -212,7 +213,7 @@ func (d *demo) begin(format string, args ...any) {
 
 // log adds an event.
 func (s *state) log(format string, args ...any) {
-	s.events = append(s.events, fmt.Sprintf("%5.1f s  ", time.Since(s.began).Seconds())+printable(fmt.Sprintf(format, args...)))
+	s.events = append(s.events, fmt.Sprintf("%5.1f s  ", time.Since(s.began).Seconds())+screen.Printable(fmt.Sprintf(format, args...)))
 }
 
 // until waits until done, which it calls under the lock, returns true.

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	"malla/node/ffmpeg"
 	"malla/node/nodetest/suite"
 )
@@ -63,7 +64,8 @@ func TestDemoScreenFitsAnyTerminal(t *testing.T) {
 		for _, s.idle = range []bool{false, true} {
 			text := styles.ReplaceAllString(strings.Join(s.screen(size[0], size[1]), "\n"), "")
 			lines := strings.Split(text, "\n")
-			if len(lines) != size[1] || slices.ContainsFunc(lines, func(l string) bool { return utf8.RuneCountInString(l) > size[0] || l != printable(l) }) {
+			wrong := func(l string) bool { return utf8.RuneCountInString(l) > size[0] || l != screen.Printable(l) }
+			if len(lines) != size[1] || slices.ContainsFunc(lines, wrong) {
 				t.Errorf("%v does not fit:\n%s", size, text)
 			}
 			if size[0] >= 40 && !(strings.Contains(text, "> node9") && strings.Contains(text, "q quit")) {
@@ -89,7 +91,7 @@ func TestDemoCountsNodesThatTheUserAdded(t *testing.T) {
 			t.Errorf("the third voter is %s: got %q", added, s.statusLine())
 		}
 	}
-	if got := s.segmentCell(api.Task{Node: "mine", State: "finished"}); got != styled(green, "+") {
+	if got := s.markOf("mine").Symbol; got != "+" {
 		t.Errorf("its segment is shown as %q", got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // A failure is a time during which one node was down.
@@ -106,8 +107,8 @@ func summary(job api.Job, failures []*failure) (lines []string) {
 				workers = append(workers, t.Node)
 			}
 		}
-		lines = append(lines, fmt.Sprintf("Converted %s in %s: %s on %s, %s.", printable(job.InputFile), between(job.CreatedAt, job.CompletedAt),
-			count(max(1, job.Segments), "segment"), count(len(workers), "node"), count(len(failures), "failure")))
+		lines = append(lines, fmt.Sprintf("Converted %s in %s: %s on %s, %s.", screen.Printable(job.InputFile), between(job.CreatedAt, job.CompletedAt),
+			screen.Count(max(1, job.Segments), "segment"), screen.Count(len(workers), "node"), screen.Count(len(failures), "failure")))
 	}
 	const row = "%-22s %7s %8s %11s %9s %7s %9s"
 	if len(failures) > 0 {
@@ -120,10 +121,10 @@ func summary(job api.Job, failures []*failure) (lines []string) {
 			name += " (leader)"
 		}
 		lines = append(lines, fmt.Sprintf(row, name, between(job.CreatedAt, f.began), between(f.began, cmp.Or(f.ended, time.Now())),
-			between(f.began, f.written), between(f.began, all[i].requeued), count(all[i].tasks, "task"), seconds(all[i].work.Seconds())))
+			between(f.began, f.written), between(f.began, all[i].requeued), screen.Count(all[i].tasks, "task"), seconds(all[i].work.Seconds())))
 	}
 	if others > 0 {
-		lines = append(lines, fmt.Sprintf("The mesh also repeated %s of nodes that were up.", count(others, "task")))
+		lines = append(lines, fmt.Sprintf("The mesh also repeated %s of nodes that were up.", screen.Count(others, "task")))
 	}
 	return lines
 }

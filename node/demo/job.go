@@ -4,11 +4,10 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // stallLimit ends an unattended demo. It is longer than the mesh waits for a stalled task.
@@ -92,20 +91,11 @@ func (s *state) updateJob(job api.Job) {
 	if job.Redone != old.Redone {
 		s.log("Starting over: %s", job.Redone)
 	}
-	for _, task := range job.Tasks {
-		var was api.Task
-		if i := slices.IndexFunc(old.Tasks, func(t api.Task) bool { return t.ID == task.ID }); i >= 0 {
-			was = old.Tasks[i]
-		}
-		if task.Node == "" || task.Attempt == was.Attempt {
-			continue
-		}
-		if n := len(task.Attempts); n == 0 {
-			s.logRoutine("%s works on %s (%.0f%% done)", task.Node, s.taskName(task), job.Progress)
-		} else if from := task.Attempts[n-1].Node; from != task.Node {
-			s.log("%s takes over %s from %s", task.Node, s.taskName(task), from)
+	for _, task := range screen.NewAttempts(old, job) {
+		if text := screen.Takeover(task, s.taskName(task)); text != "" {
+			s.log("%s", text)
 		} else {
-			s.log("%s repeats %s", task.Node, s.taskName(task))
+			s.logRoutine("%s works on %s (%.0f%% done)", task.Node, s.taskName(task), job.Progress)
 		}
 	}
 }
@@ -117,31 +107,11 @@ func (s *state) logRoutine(format string, args ...any) {
 	}
 }
 
-// tasksOf returns the tasks that a node has, with its segments first.
-func (s *state) tasksOf(n *node) []api.Task {
-	var segments, others []api.Task
-	for _, t := range s.job.Tasks {
-		switch {
-		case t.State != "assigned" || t.Node != n.name:
-		case t.Kind == "segment":
-			segments = append(segments, t)
-		default:
-			others = append(others, t)
-		}
-	}
-	return append(segments, others...)
-}
-
-func (s *state) segments() []api.Task {
-	return slices.DeleteFunc(slices.Clone(s.job.Tasks), func(t api.Task) bool { return t.Kind != "segment" })
-}
+func (s *state) tasksOf(n *node) []api.Task { return screen.TasksOf(s.job, n.name) }
 
 func (s *state) taskName(task api.Task) string {
-	switch task.Kind {
-	case "segment":
-		return fmt.Sprint("segment ", 1+slices.IndexFunc(s.segments(), func(t api.Task) bool { return t.ID == task.ID }))
-	case "convert":
+	if task.Kind == "convert" {
 		return "the film"
 	}
-	return "the " + strings.ReplaceAll(task.Kind, "_", " ")
+	return screen.TaskName(s.job, task)
 }

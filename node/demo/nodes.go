@@ -14,6 +14,7 @@ import (
 	"malla/blobs/retry"
 	"malla/cluster/cgroup"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	"malla/node/process"
 )
 
@@ -111,7 +112,7 @@ func (d *demo) serveArgs(n *node) []string {
 
 // startMesh starts all nodes and waits until they are ready.
 func (d *demo) startMesh(ctx context.Context) (err error) {
-	d.begin("Starting %s in %s", count(len(d.nodes), "node"), d.watchdog.dir)
+	d.begin("Starting %s in %s", screen.Count(len(d.nodes), "node"), d.watchdog.dir)
 	for _, n := range d.nodes {
 		if d.locked(func() { err = d.start(ctx, n) }); err != nil {
 			return err

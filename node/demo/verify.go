@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	"malla/node/ffmpeg"
 )
 
@@ -62,7 +63,7 @@ func (d *demo) verify(ctx context.Context, job api.Job) (verdict []string, err e
 	if err != nil {
 		return nil, fmt.Errorf("verify the output: %w", err)
 	}
-	return append(verdict, fmt.Sprintf("Verified: the same bytes from %d of %s (SHA-256 %.12s).", nodes, count(len(d.nodes), "node"), sum)), nil
+	return append(verdict, fmt.Sprintf("Verified: the same bytes from %d of %s (SHA-256 %.12s).", nodes, screen.Count(len(d.nodes), "node"), sum)), nil
 }
 
 // downloadFromAll saves an item, and checks that every node that is up serves the same bytes. It
@@ -138,7 +139,7 @@ func compare(ctx context.Context, r *ffmpeg.Runner, in film, output string) ([]s
 	case hadAudio && !hasAudio:
 		return nil, errors.New("it has no audio")
 	}
-	lines := []string{fmt.Sprintf("Verified: %s in %s, like the input. All decode without errors.", count(got, "frame"), seconds(out.Duration))}
+	lines := []string{fmt.Sprintf("Verified: %s in %s, like the input. All decode without errors.", screen.Count(got, "frame"), seconds(out.Duration))}
 	if truncated {
 		lines = append(lines, fmt.Sprintf("The input is damaged, so its stated duration of %s was not compared.", seconds(in.info.Duration)))
 	}

@@ -1,0 +1,127 @@
+package screen
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"malla/httpapi/api"
+)
+
+// A stage is one part of a conversion. Stages may overlap.
+type stage struct {
+	name    string
+	state   stageState
+	percent float64
+	detail  string
+}
+
+type stageState int
+
+const (
+	waiting stageState = iota
+	running
+	done
+)
+
+// taskStages lists the stages of a job, with the kinds of their tasks.
+var taskStages = []struct {
+	name  string
+	kinds []string
+}{
+	{"Analysis", []string{"sample", "first_pass", "estimate"}},
+	{"Convert", []string{"convert"}},
+	{"Video", []string{"segment"}},
+	{"Audio", []string{"extract", "audio_piece", "audio"}},
+	{"Assembly", []string{"assembly"}},
+}
+
+// stages returns the stages of a file, as far as they are known.
+func (b *Board) stages(f *File) []stage {
+	var all []stage
+	for _, s := range taskStages {
+		tasks := slices.DeleteFunc(slices.Clone(f.job.Tasks), func(t api.Task) bool { return t.State == "dropped" || !slices.Contains(s.kinds, t.Kind) })
+		if len(tasks) > 0 {
+			all = append(all, taskStage(s.name, tasks))
+		}
+	}
+	if len(all) == 0 && f.job.Status != api.Completed {
+		all = []stage{{name: "Convert"}}
+	}
+	if !b.Transfers {
+		return all
+	}
+	upload := f.Upload.stage("Upload")
+	if !f.Upload.begun() && f.job.ID != "" {
+		upload = stage{"Upload", done, 100, "the mesh has the file"}
+	}
+	if all = append([]stage{upload}, all...); f.job.Estimate {
+		return all
+	}
+	return append(all, f.Download.stage("Download"))
+}
+
+func taskStage(name string, tasks []api.Task) stage {
+	s := stage{name: name}
+	var nodes []string // that work on it
+	var finished int
+	var weight float64
+	for _, t := range tasks {
+		switch {
+		case t.State == "finished":
+			finished++
+		case t.State == "assigned" && !slices.Contains(nodes, t.Node):
+			nodes = append(nodes, t.Node)
+		}
+		length := cmp.Or(t.Length, 1)
+		s.percent, weight = s.percent+length*t.Progress, weight+length
+	}
+	switch s.percent = min(99, s.percent/weight); {
+	case finished == len(tasks):
+		s.state, s.percent = done, 100
+	case len(nodes) == 1:
+		s.state, s.detail = running, "on "+Printable(nodes[0])
+	case len(nodes) > 1:
+		s.state, s.detail = running, "on "+Count(len(nodes), "node")
+	}
+	if tasks[0].Kind == "segment" {
+		s.detail = list(fmt.Sprintf("%d of %s", finished, Count(len(tasks), "segment")), s.detail)
+	}
+	return s
+}
+
+func (t Transfer) stage(name string) stage {
+	switch {
+	case !t.begun():
+		return stage{name: name}
+	case !t.running():
+		return stage{name, done, 100, size(t.total)}
+	}
+	s := stage{name, running, min(99, 100*float64(t.done)/float64(t.total)), size(t.done) + " of " + size(t.total)}
+	if speed := t.speed(); speed > 0 {
+		s.detail += ", " + size(int64(speed)) + "/s"
+	}
+	return s
+}
+
+func (s stage) status() string {
+	switch {
+	case s.state == done:
+		return Styled(Green, "done")
+	case s.state == running:
+		return fmt.Sprintf("%.0f%%", s.percent)
+	}
+	return Styled(Dim, "waiting")
+}
+
+// stageRows returns a line for each stage.
+func stageRows(stages []stage, width int) (lines []string) {
+	for _, s := range stages {
+		bar := Bar(s.percent, 10) + " "
+		if width < narrow {
+			bar = ""
+		}
+		lines = append(lines, "  "+pad(s.name, 9)+" "+bar+pad(s.status(), 8)+" "+s.detail)
+	}
+	return lines
+}
