@@ -57,6 +57,21 @@ func TestHelpAndSuggestions(t *testing.T) {
 	}
 }
 
+func TestHelpGroupsTheConversionOptions(t *testing.T) {
+	t.Parallel()
+	want := []string{"Arguments:", "Common options:", "Video:", "Picture:", "Audio:", "Subtitles:", "Trim:", "Expert:", "Other options:"}
+	for _, line := range []string{"transcode --help", "help convert", "presets save --help"} {
+		text, _ := run(t, "", line)
+		text = text[max(0, strings.Index(text, want[0])):]
+		if got := regexp.MustCompile(`(?m)^\S.*`).FindAllString(text, -1); !slices.Equal(got, want) {
+			t.Errorf("malla %s: got the headings %q, want %q", line, got, want)
+		}
+		if !regexp.MustCompile(`(?s)--crf=.*\nVideo:.*\nAudio:.*--loudness=.*\nSubtitles:.*\nOther options:.*--json.*--help`).MatchString(text) {
+			t.Errorf("malla %s: a flag is under the wrong heading:\n%s", line, text)
+		}
+	}
+}
+
 // The help prints --flag=DEFAULT, so a placeholder must not look like a value.
 func TestHelpShowsNoExampleAsADefault(t *testing.T) {
 	value := regexp.MustCompile(`[a-z0-9]`)

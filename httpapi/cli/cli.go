@@ -135,6 +135,7 @@ func Options() []kong.Option {
 			return s, nil
 		}),
 		kong.Help(printHelp),
+		kong.PostBuild(groupFlags),
 	}
 }
 

@@ -24,9 +24,9 @@ type ConvertCmd struct {
 	Purpose string   `short:"p" placeholder:"NAME" help:"Use a preset from malla presets, which sets the format and options."`
 	Also    []string `placeholder:"NAME" help:"Also convert to this format or with this preset, without the other options. Can be repeated."`
 
-	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
+	Flags kong.Plugins `embed:""` // one for each option, see [New]
 
-	Option map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
+	Option map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" group:"expert" help:"Set any other option that the mesh supports. Can be repeated."`
 
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`

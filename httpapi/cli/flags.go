@@ -37,7 +37,8 @@ func optionFlags(known api.Conversions) kong.Plugins {
 		case o.Type == "switch":
 			kind = reflect.TypeFor[*bool]()
 		}
-		tag := fmt.Sprintf(`name:%q placeholder:%q help:%q type:%q sep:"none"`, strings.ReplaceAll(o.Name, "_", "-"), placeholder, help, o.Type)
+		tag := fmt.Sprintf(`name:%q placeholder:%q help:%q type:%q group:%q sep:"none"`,
+			strings.ReplaceAll(o.Name, "_", "-"), placeholder, help, o.Type, o.Group)
 		fields = append(fields, reflect.StructField{Name: fieldPrefix + o.Name, Type: kind, Tag: reflect.StructTag(tag)})
 	}
 	return kong.Plugins{reflect.New(reflect.StructOf(fields)).Interface()}

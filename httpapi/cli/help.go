@@ -87,7 +87,7 @@ func (c helpCmd) Run(line *kong.Context) error {
 // printHelp prints the help of the selected command, or else an overview that fits on one screen.
 func printHelp(options kong.HelpOptions, line *kong.Context) error {
 	if line.Selected() != nil {
-		return kong.DefaultHelpPrinter(options, line)
+		return printCommandHelp(options, line)
 	}
 	text := "Usage: malla COMMAND [flags]\n\n" + helpGroups[0].title + ":\n"
 	for _, c := range commandsNamed(line.Model.Node, helpGroups[0].commands) {

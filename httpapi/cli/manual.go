@@ -70,7 +70,12 @@ func (p *page) command(program string, c *kong.Node) {
 	for _, a := range c.Positional {
 		p.entry(a.Summary(), kong.DefaultHelpValueFormatter(a))
 	}
+	var group *kong.Group
 	for _, f := range c.Flags {
+		if f.Group != group && f.Group != nil {
+			group = f.Group
+			p.macro("SS", strings.TrimSuffix(group.Title, ":"))
+		}
 		if !f.Hidden {
 			p.entry(f.String(), kong.DefaultHelpValueFormatter(f.Value))
 		}

@@ -92,6 +92,25 @@ func TestManual(t *testing.T) {
 	}
 }
 
+func TestManualGroupsEveryConversionOption(t *testing.T) {
+	program := model(t)
+	flags := subcommand(program.Node, "transcode").Flags
+	for _, f := range flags {
+		if f.Tag.Get("type") != "" && f.Group.Key == "other" {
+			t.Errorf("--%s has the group %q: add that to flagGroups", f.Name, f.Tag.Group)
+		}
+	}
+	for _, name := range commonFlags {
+		named := func(f *kong.Flag) bool { return f.Name == name }
+		if !slices.ContainsFunc(program.Leaves(true), func(c *kong.Node) bool { return hasFlagGroups(c) && slices.ContainsFunc(c.Flags, named) }) {
+			t.Errorf("no command has the common flag --%s", name)
+		}
+	}
+	if text, want := manual(program)["malla-transcode"], ".SS \"Common options\"\n.TP\n.B \"\\-f"; !strings.Contains(text, want) {
+		t.Errorf("the manual lacks %q", want)
+	}
+}
+
 func TestManualPassesTheLinter(t *testing.T) {
 	lint := suite.Tool(t, "mandoc")
 	for name, text := range manual(model(t)) {

@@ -51,9 +51,9 @@ type PresetsSaveCmd struct {
 	BasedOn   string `placeholder:"PRESET" help:"Start from the format and options of another preset."`
 	Everybody bool   `help:"Offer it to all users (administrators)."`
 
-	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
+	Flags kong.Plugins `embed:""` // one for each option, see [New]
 
-	Option map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
+	Option map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" group:"expert" help:"Set any other option that the mesh supports. Can be repeated."`
 }
 
 // Run saves the preset.

@@ -27,12 +27,12 @@ type TranscodeCmd struct {
 	Invite      bool   `help:"Print a command with which other computers help to encode."`
 	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
-	SubtitleFile      []string `sep:"none" placeholder:"FILE" help:"Add a text subtitle file as a track. To burn it in, add --burn-subtitles file. Can be repeated."`
-	ExternalSubtitles bool     `help:"Add the subtitle files beside each film, such as Film.en.srt."`
+	SubtitleFile      []string `sep:"none" placeholder:"FILE" group:"subtitles" help:"Add a text subtitle file as a track. To burn it in, add --burn-subtitles file. Can be repeated."`
+	ExternalSubtitles bool     `group:"subtitles" help:"Add the subtitle files beside each film, such as Film.en.srt."`
 
-	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
+	Flags kong.Plugins `embed:""` // one for each option, see [New]
 
-	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
+	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" group:"expert" help:"Set any other option that the mesh supports. Can be repeated."`
 	Priority string            `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 
 	known        api.Conversions // for the help, and for a temporary node
