@@ -45,6 +45,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Progress:    cfg.Progress,
 		Missing:     cfg.Missing,
 		WaitsFor:    cfg.WaitsFor,
+		AudioBytes:  cfg.AudioBytes,
 		Check:       cfg.CheckConversion,
 		Extension:   a.extension,
 		Queued:      a.metrics.jobs.Inc,

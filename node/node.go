@@ -501,6 +501,7 @@ func (n *Node) openAPI() error {
 		Peers:          n.peers,
 		Progress:       n.peers,
 		WaitsFor:       n.peers.waitingReason,
+		AudioBytes:     convert.GuessAudioBytes,
 		Formats:        known.Formats,
 		Purposes:       known.Purposes,
 		Extensions:     known.Extensions,

@@ -201,7 +201,8 @@ func (p *peers) localProgress(helper state.NodeID) (map[state.TaskID]httpapi.Tas
 	}
 	all := map[state.TaskID]httpapi.TaskProgress{}
 	for id, f := range progress {
-		all[id] = httpapi.TaskProgress{Fraction: f.Fraction, Speed: f.Speed, Waiting: f.Waiting, Moved: f.Moved}
+		all[id] = httpapi.TaskProgress{Fraction: f.Fraction, Speed: f.Speed, Waiting: f.Waiting, Moved: f.Moved,
+			Fetching: f.Fetching, FPS: f.FPS, Size: f.Size}
 	}
 	return all, nil
 }

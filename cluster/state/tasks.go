@@ -81,8 +81,8 @@ type Task struct {
 
 	// Since [DurableLevel].
 	Stage    int         `json:"stage,omitempty"`   // it waits for the tasks of earlier stages
-	Start    float64     `json:"start,omitempty"`   // of a sample, in seconds of the output; From and To are set too if there is an index
-	Seconds  float64     `json:"seconds,omitempty"` // length of a sample
+	Start    float64     `json:"start,omitempty"`   // of a sample or a segment, in seconds of the output; From and To are set too if there is an index
+	Seconds  float64     `json:"seconds,omitempty"` // its length
 	Slots    int         `json:"slots,omitempty"`   // of an estimate: how many would share the conversion
 	Measured Measurement `json:"measured,omitzero"`
 

@@ -13,6 +13,16 @@ const (
 	Failed     = "failed" // includes canceled jobs
 )
 
+// Values of Job.Step. If several apply, the job has the latest that is not StepAudio.
+const (
+	StepUpload   = "upload"   // it waits for more of its input
+	StepFetch    = "fetch"    // nodes fetch the input
+	StepAnalysis = "analysis" // samples or a first pass
+	StepEncode   = "encode"
+	StepAudio    = "audio"    // only the audio of a split video is being encoded
+	StepAssembly = "assembly" // the parts are joined, checked and stored
+)
+
 // Job is a conversion. Fields that are not known yet are omitted.
 type Job struct {
 	ID             string          `json:"job_id"`
@@ -41,7 +51,7 @@ type Job struct {
 	QueuePosition  int             `json:"queue_position,omitzero"`          // position of a pending job, starting at 1
 	Waiting        string          `json:"waiting_reason,omitempty"`         // why no node can run the job, and what to do; it then has no queue position
 	Speed          float64         `json:"speed,omitzero"`                   // seconds of media converted per second, by all nodes together
-	ETA            *float64        `json:"eta_seconds,omitempty"`            // estimated time remaining; omitted while no task runs or the node has no majority
+	ETA            *float64        `json:"eta_seconds,omitempty"`            // with upload, audio and assembly; omitted while nothing advances or the node has no majority
 	Segments       int             `json:"segments,omitzero"`                // number of segments that the video is split into
 	SegmentsDone   int             `json:"segments_done,omitzero"`
 	Whole          string          `json:"whole_reason,omitempty"`  // why the video is not split into segments
@@ -53,6 +63,9 @@ type Job struct {
 	FPS          float64 `json:"fps,omitzero"`                 // frames converted per second, by all nodes together, while the job runs
 	ExpectedSize int64   `json:"expected_size_bytes,omitzero"` // of the output, while the job runs, from the part that is converted
 	TimeSaved    float64 `json:"time_saved_seconds,omitzero"`  // by a completed job that ran on several nodes, against the fastest of them alone; an estimate
+
+	Step     string   `json:"step,omitempty"`            // what a running job is doing: upload, fetch, analysis, encode, audio or assembly
+	Uploaded *float64 `json:"upload_progress,omitempty"` // 0 to 100, while the input is still being uploaded
 
 	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
@@ -119,13 +132,15 @@ type Task struct {
 	Memory     int64     `json:"memory_bytes,omitzero"` // peak memory use
 	Speed      float64   `json:"speed,omitzero"`        // seconds of media converted per second, while it runs
 	CRF        float64   `json:"crf,omitzero"`          // of a finished segment, if malla chose it; the mean of its scenes
-	Size       int64     `json:"size_bytes,omitzero"`   // of such a segment
-	Score      float64   `json:"score,omitzero"`        // of such a segment, in the job's metric
+	Size       int64     `json:"size_bytes,omitzero"`   // of a finished segment
+	Score      float64   `json:"score,omitzero"`        // of a finished segment, in the job's metric
 	Attempts   []Attempt `json:"attempts"`              // unsuccessful attempts
 
 	Segment int     `json:"segment,omitzero"`        // number among the job's segments, starting at 1
 	Start   float64 `json:"start_seconds,omitzero"`  // of a segment, in the result; omitted if 0
-	Length  float64 `json:"length_seconds,omitzero"` // of a segment
+	Length  float64 `json:"length_seconds,omitzero"` // of a segment; omitted if an earlier release has queued the job
+
+	Fetching bool `json:"fetching,omitempty"` // its node is fetching the input
 }
 
 // Attempt is an unsuccessful attempt to run a task.

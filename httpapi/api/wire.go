@@ -82,6 +82,10 @@ type TaskProgress struct {
 	Speed    float64 `json:"speed,omitempty"`   // seconds of media per second; 0 if unknown
 	Waiting  bool    `json:"waiting,omitempty"` // the task is queued on its node behind others
 	Moved    int64   `json:"moved,omitempty"`   // bytes fetched, written and stored; shows activity when the other fields do not change
+
+	Fetching bool    `json:"fetching,omitempty"` // the task does not have its input yet
+	FPS      float64 `json:"fps,omitempty"`      // frames encoded per second; 0 if unknown
+	Size     int64   `json:"size,omitempty"`     // expected bytes of its output; 0 if unknown
 }
 
 // Round2 rounds x to two decimals, as the API sends numbers.

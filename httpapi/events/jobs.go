@@ -86,12 +86,23 @@ func (s *stream) queueEvents(view *state.View) []event {
 
 // shownProgress is the part of a running job whose change causes an event.
 type shownProgress struct {
-	percent float64
-	hasETA  bool
-	waiting string
+	percent  float64
+	uploaded float64
+	eta      int // whole seconds, plus 1; 0 if there is none
+	step     string
+	waiting  string
 }
 
-func progressOf(j api.Job) shownProgress { return shownProgress{j.Progress, j.ETA != nil, j.Waiting} }
+func progressOf(j api.Job) shownProgress {
+	p := shownProgress{percent: j.Progress, step: j.Step, waiting: j.Waiting}
+	if j.ETA != nil {
+		p.eta = 1 + int(*j.ETA)
+	}
+	if j.Uploaded != nil {
+		p.uploaded = *j.Uploaded
+	}
+	return p
+}
 
 // progressEvents returns events for running jobs whose progress changed.
 func (s *stream) progressEvents(view *state.View) []event {

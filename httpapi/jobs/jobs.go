@@ -164,8 +164,8 @@ func (c call) showJob() error {
 	}
 	look := c.NewPresenter(c.R().Context(), c.View(), []*state.Job{&j})
 	wire := look.Job(&j)
-	for k := range c.View().TasksOf(j.ID) {
-		wire.Tasks, wire.Scenes = append(wire.Tasks, look.task(k)), append(wire.Scenes, scenesOf(k)...)
+	for number, k := range look.numbered(&j) {
+		wire.Tasks, wire.Scenes = append(wire.Tasks, look.task(number, k)), append(wire.Scenes, scenesOf(k)...)
 	}
 	return c.SendJSON(wire)
 }

@@ -62,12 +62,15 @@ func (l Presenter) writeLog(w *strings.Builder, j *state.Job) {
 		line("Retried", "%s", logTime(j.RetriedAt))
 	}
 	line("Cut", "%s", segmentsText(wire))
+	if wire.TimeSaved > 0 {
+		line("Saved", "about %s against the fastest node alone", seconds(wire.TimeSaved))
+	}
 	for _, note := range j.Notes {
 		line("Note", "%s", note)
 	}
 	fmt.Fprintln(w)
-	for k := range l.view.TasksOf(j.ID) {
-		l.writeTask(w, k)
+	for number, k := range l.numbered(j) {
+		l.writeTask(w, number, k)
 	}
 }
 
@@ -116,9 +119,9 @@ func segmentsText(j api.Job) string {
 }
 
 // writeTask writes one line for a task, followed by its earlier attempts and their output.
-func (l Presenter) writeTask(w *strings.Builder, k *state.Task) {
-	wire := l.task(k)
-	fmt.Fprintf(w, "%4d %-9s %s\n", k.Seq+1, k.Kind, taskText(wire, l.now))
+func (l Presenter) writeTask(w *strings.Builder, number int, k *state.Task) {
+	wire := l.task(number, k)
+	fmt.Fprintf(w, "%4d %-9s %s\n", number, k.Kind, taskText(wire, l.now))
 	for i, try := range k.Tries {
 		told := wire.Attempts[i]
 		fmt.Fprintf(w, "     attempt %d on %s: %s %s, after %s: %s\n", told.Number, printable(told.Node), told.Cause, logTime(told.Ended),

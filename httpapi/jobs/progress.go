@@ -27,8 +27,9 @@ type progressCache struct {
 }
 
 type cachedProgress struct {
-	value api.TaskProgress
-	at    time.Time
+	value   api.TaskProgress
+	attempt int
+	at      time.Time
 }
 
 // of returns the known progress of the jobs' assigned tasks.
@@ -86,10 +87,10 @@ func (p *progressCache) fetch(ctx context.Context, tasks []state.Task) {
 	}
 	for _, k := range tasks {
 		value, ok := answers[k.ID]
-		if !ok {
-			value = p.known[k.ID].value // no answer: keep the last value
+		if last := p.known[k.ID]; !ok && last.attempt == k.Attempt {
+			value = last.value // no answer: keep the last value
 		}
-		p.known[k.ID] = cachedProgress{value, now}
+		p.known[k.ID] = cachedProgress{value, k.Attempt, now}
 	}
 }
 
@@ -98,7 +99,9 @@ func (p *progressCache) values(tasks []state.Task) map[state.TaskID]api.TaskProg
 	defer p.mu.Unlock()
 	values := map[state.TaskID]api.TaskProgress{}
 	for _, k := range tasks {
-		values[k.ID] = p.known[k.ID].value
+		if last := p.known[k.ID]; last.attempt == k.Attempt { // another node begins anew
+			values[k.ID] = last.value
+		}
 	}
 	return values
 }

@@ -26,6 +26,7 @@ type Server struct {
 	Missing   func(needs uint64) string                              // why no node takes a task with these needs; may be nil
 
 	// These may be nil.
+	AudioBytes  func(*state.Job) int64
 	Nodes       func() []api.NodeStatus
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)

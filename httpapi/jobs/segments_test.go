@@ -78,14 +78,14 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	r.Progress.Speed = 1.25
 	j := job(r, "f")
 	if j.SegmentsDone != 1 || j.Progress != 35 || j.Speed != 1.25 || j.ETA == nil ||
-		*j.ETA != api.Round2(10*6.5/3.5) || !slices.Equal(j.Notes, []string{"the cover is left out"}) {
+		*j.ETA != api.Round2(10*5.0/3+10.0/3) || j.FPS != 15 || j.Step != api.StepEncode || !slices.Equal(j.Notes, []string{"the cover is left out"}) {
 		t.Errorf("running: %+v, %v", j, *j.ETA)
 	}
 	if k := j.Tasks[0]; k.Seq != 0 || k.Kind != "segment" || k.State != "finished" || k.Took != 10 ||
 		k.CPU != 3 || k.Memory != 200e6 || k.Node != "worker_a" || k.Speed != 0 {
 		t.Errorf("done: %+v", k)
 	}
-	if k := j.Tasks[1]; k.Seq != 1 || k.State != "assigned" || k.Progress != 50 || k.Speed != 1.25 || k.Took != 0 {
+	if k := j.Tasks[1]; k.Seq != 1 || k.Segment != 2 || k.State != "assigned" || k.Progress != 50 || k.Speed != 1.25 || k.Took != 0 {
 		t.Errorf("under way: %+v", k)
 	}
 	// A failure, a retry: what was done is not counted as done since then.
@@ -110,8 +110,8 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	begin(r, "f-1")
 	r.Clock.Advance(5 * time.Second)
 	r.Progress.Set(0.5)
-	if j := job(r, "f"); j.Progress != 30 || *j.ETA != 5*7/1 || j.Attempt != 2 {
-		t.Errorf("under way again: %+v, %v, want Progress 30 and *ETA %v and Attempt 2", j, *j.ETA, 5*7/1)
+	if j := job(r, "f"); j.Progress != 30 || *j.ETA != 28.33 || j.Attempt != 2 {
+		t.Errorf("under way again: %+v, %v, want Progress 30 and *ETA %v and Attempt 2", j, *j.ETA, 28.33)
 	}
 	end(r, "f-1")
 	begin(r, "f-2", "f-3", "f-audio")
@@ -124,7 +124,7 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	if j := job(r, "f"); j.Segments != 0 || j.Redone != "a picture is missing" || j.Progress != 0 || j.Whole == "" {
 		t.Errorf("whole: %+v", j)
 	}
-	apitest.WantParts(t, jobLog(r, "f"), "converted again in one piece", "discarded", "   7 convert   waiting for a node")
+	apitest.WantParts(t, jobLog(r, "f"), "converted again in one piece", "discarded", "   1 convert   waiting for a node")
 	begin(r, "f-whole")
 	end(r, "f-whole")
 	if j := job(r, "f"); j.Status != api.Completed || j.Progress != 100 || j.OutputFile != "f_converted.webm" {

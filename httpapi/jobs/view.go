@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"iter"
 	"slices"
 	"sync"
 	"time"
@@ -14,22 +15,20 @@ import (
 	"malla/node/convert/note"
 )
 
-// minDoneForETA is the fraction of a job that must be done before the remaining time is estimated.
-const minDoneForETA = 0.02
-
 // Presenter converts the jobs of one view to their API form.
 type Presenter struct {
-	view      *state.View
-	progress  map[state.TaskID]api.TaskProgress
-	positions map[state.JobID]int // queue positions; may be nil if no job is pending
-	now       time.Time
-	readOnly  bool // there is no majority, so no task can finish
-	waiting   func(*state.Job) string
+	view       *state.View
+	progress   map[state.TaskID]api.TaskProgress
+	positions  map[state.JobID]int // queue positions; may be nil if no job is pending
+	now        time.Time
+	readOnly   bool // there is no majority, so no task can finish
+	waiting    func(*state.Job) string
+	audioBytes func(*state.Job) int64 // may be nil
 }
 
 // NewPresenter returns a [Presenter] with the progress and queue positions of the given jobs.
 func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*state.Job) Presenter {
-	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil, s.WaitingReasons(view)}
+	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil, s.WaitingReasons(view), s.AudioBytes}
 }
 
 // Job returns a job in API form, without its tasks.
@@ -80,6 +79,9 @@ func (l Presenter) Job(j *state.Job) api.Job {
 	}
 	s := l.sum(j)
 	wire.Attempt, wire.Segments, wire.SegmentsDone = s.attempt, s.segments, s.segmentsDone
+	if u, arriving := l.view.UploadOf(j); arriving && !j.Ended() {
+		wire.Uploaded = new(api.Round2(100 * float64(u.Resumable.Stored) / float64(u.Resumable.Length)))
+	}
 	switch j.State {
 	case state.Queued:
 		if wire.Waiting == "" {
@@ -88,10 +90,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
 	case state.Running:
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
-		if s.running && !l.readOnly {
-			wire.Speed = api.Round2(s.speed())
-			wire.ETA = s.eta(covered(s.runs).Seconds())
-		}
+		l.addForecast(&wire, j, &s)
 	case state.Done:
 		wire.Progress = 100
 		wire.Duration = new(api.Round2(max(0, j.FinishedAt.Sub(j.StartedAt).Seconds())))
@@ -102,6 +101,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 			}
 			break
 		}
+		wire.TimeSaved = api.Round2(timeSaved(j, s.tasks))
 		wire.CRF, wire.SSIM = api.Round2(j.Measured.CRF), j.Measured.SSIM
 		if wire.Metric != "" {
 			wire.Score = cmp.Or(j.Measured.Score, j.Measured.SSIM)
@@ -117,6 +117,28 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		}
 	}
 	return wire
+}
+
+// addForecast adds what a running job is doing, and what is expected of it.
+func (l Presenter) addForecast(wire *api.Job, j *state.Job, s *workSum) {
+	f := forecast{job: j, tasks: s.tasks, progress: l.progress, now: l.now}
+	if u, arriving := l.view.UploadOf(j); arriving {
+		f.upload = &u
+	}
+	if l.audioBytes != nil && s.segments > 0 {
+		f.audio = l.audioBytes(j)
+	}
+	wire.Step, wire.ExpectedSize = f.step(), f.size()
+	if wire.Step == api.StepFetch && wire.Waiting == "" {
+		wire.Waiting = l.view.InputProblem(j)
+	}
+	if l.readOnly || !s.running && f.upload == nil {
+		return
+	}
+	wire.Speed, wire.ETA = api.Round2(s.speed()), f.eta()
+	if wire.Step == api.StepEncode || wire.Step == api.StepFetch {
+		wire.FPS = api.Round2(f.fps())
+	}
 }
 
 // metricOf returns the metric of a job's target quality, or "".
@@ -145,11 +167,10 @@ type workSum struct {
 	running                bool // a node has one of the tasks
 	segments               int
 	segmentsDone           int
-	work                   float64  // estimated cost of all tasks
-	done                   float64  // cost of the finished work
-	before                 float64  // cost of the work finished before the job was restarted
-	videoSpeed, otherSpeed float64  // speed, in media seconds per second
-	runs                   []period // of the finished and running tasks
+	work                   float64       // estimated cost of all tasks
+	done                   float64       // cost of the finished work
+	videoSpeed, otherSpeed float64       // speed, in media seconds per second
+	tasks                  []*state.Task // without dropped ones
 }
 
 // A period is a time range, counted from the start of a job.
@@ -166,7 +187,7 @@ func covered(runs []period) (sum time.Duration) {
 	return sum
 }
 
-// sum adds up a job's tasks, except dropped ones. An unknown cost counts as 1.
+// sum adds up a job's tasks, except dropped ones.
 func (l Presenter) sum(j *state.Job) workSum {
 	var s workSum
 	for k := range l.view.TasksOf(j.ID) {
@@ -175,20 +196,10 @@ func (l Presenter) sum(j *state.Job) workSum {
 			continue
 		}
 		s.running = s.running || k.State == state.Assigned
-		cost := k.Cost
-		if cost <= 0 {
-			cost = 1
-		}
+		s.tasks = append(s.tasks, k)
+		cost := costOf(k)
 		s.work += cost
 		s.done += cost * taskFraction(k, l.progress)
-		if k.State == state.Finished && k.FinishedAt.Before(j.StartedAt) {
-			s.before += cost
-		}
-		if k.State == state.Finished {
-			s.runs = append(s.runs, period{k.AssignedAt.Sub(j.StartedAt), k.FinishedAt.Sub(j.StartedAt)})
-		} else if k.State == state.Assigned {
-			s.runs = append(s.runs, period{k.AssignedAt.Sub(j.StartedAt), l.now.Sub(j.StartedAt)})
-		}
 		if k.Kind == state.Segment {
 			s.segments++
 			if k.State == state.Finished {
@@ -226,17 +237,20 @@ func (s *workSum) speed() float64 {
 	return s.otherSpeed
 }
 
-// eta estimates the remaining seconds at the rate so far, or returns nil if it is too early.
-func (s *workSum) eta(elapsed float64) *float64 {
-	gone := s.done - s.before
-	if s.work == 0 || gone <= minDoneForETA*s.work || elapsed <= 0 {
-		return nil
+// numbered yields the tasks of a job, each with its number among those of its kind, from 1.
+func (l Presenter) numbered(j *state.Job) iter.Seq2[int, *state.Task] {
+	return func(yield func(int, *state.Task) bool) {
+		counts := map[state.TaskKind]int{}
+		for k := range l.view.TasksOf(j.ID) {
+			if counts[k.Kind]++; !yield(counts[k.Kind], k) {
+				return
+			}
+		}
 	}
-	return new(api.Round2(max(0, elapsed*(s.work-s.done)/gone)))
 }
 
-// task returns a task in API form.
-func (l Presenter) task(k *state.Task) api.Task {
+// task returns a task in API form. number is from [Presenter.numbered].
+func (l Presenter) task(number int, k *state.Task) api.Task {
 	wire := api.Task{
 		ID:         string(k.ID),
 		Seq:        k.Seq,
@@ -253,12 +267,15 @@ func (l Presenter) task(k *state.Task) api.Task {
 	if k.Node != "" {
 		wire.Node = nodeName(l.view, k.Node)
 	}
+	if k.Kind == state.Segment {
+		wire.Segment, wire.Start, wire.Length = number, k.Start, k.Seconds
+	}
 	switch k.State {
 	case state.Assigned:
-		wire.Speed = api.Round2(max(0, l.progress[k.ID].Speed))
+		wire.Speed, wire.Fetching = api.Round2(max(0, l.progress[k.ID].Speed)), l.progress[k.ID].Fetching
 	case state.Finished:
 		wire.Took = api.Round2(took(k))
-		if m := k.Measured; k.Kind == state.Segment && m.CRF != 0 {
+		if m := k.Measured; k.Kind == state.Segment {
 			wire.CRF, wire.Size, wire.Score = api.Round2(m.CRF), m.Bytes, cmp.Or(m.Score, m.SSIM)
 		}
 	}

@@ -119,6 +119,9 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 	for _, s := range cuts.Segments {
 		k := d.task(state.Segment, class, s.Cost)
 		k.From, k.To = s.From, s.To
+		if level >= state.DurableLevel {
+			k.Start, k.Seconds = d.plan.PlaceOf(x, s)
+		}
 		d.tasks = append(d.tasks, k)
 	}
 	d.tasks = append(d.tasks, d.task(state.Assembly, "", cuts.JoinCost))

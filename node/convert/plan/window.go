@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"math"
 	"sort"
 
 	"malla/node/convert/spec"
@@ -125,6 +126,16 @@ func (p Plan) SegmentSpans(x media.Index, part media.Segment) []media.Span {
 // SecondsOf returns the duration of a segment without its last frame.
 func SecondsOf(x media.Index, s media.Segment) float64 {
 	return float64(x.Pictures[s.To-1]-x.Pictures[s.From]) * x.TimeBase.Float()
+}
+
+// PlaceOf returns the start and the length of a segment in the output, in seconds, rounded to milliseconds.
+func (p Plan) PlaceOf(x media.Index, s media.Segment) (start, length float64) {
+	start = p.SceneStart(x, s)
+	end := start + SecondsOf(x, s)*float64(s.To-s.From)/float64(max(1, s.To-s.From-1))
+	if s.To < len(x.Pictures) {
+		end = p.SceneStart(x, media.Segment{From: s.To})
+	}
+	return math.Round(start*1e3) / 1e3, math.Round((end-start)*1e3) / 1e3
 }
 
 func HasSegment(x media.Index, s media.Segment) bool {

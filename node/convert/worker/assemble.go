@@ -127,7 +127,7 @@ func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Ta
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read part %d: %w", k.Seq, err)), append(failed.parts, k.ID)
+			failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read the output of task %s: %w", k.ID, err)), append(failed.parts, k.ID)
 			cancel()
 		})
 	}

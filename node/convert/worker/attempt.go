@@ -214,7 +214,7 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
 func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
-	w.updateStatus(t.attempt, func(r *running) { r.waiting = true })
+	w.updateStatus(t.attempt, func(r *running) { r.waiting, r.hasInput = true, true })
 	leave, err := w.acquire(ctx, t)
 	if err != nil {
 		return encode.Report{}, err
@@ -223,7 +223,9 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 	defer t.freeSlot()
 	t.began = time.Now()
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
-	report, err := convert(func(p ffmpeg.Progress) { w.updateStatus(t.attempt, func(r *running) { r.progress = p }) })
+	report, err := convert(func(p ffmpeg.Progress) {
+		w.updateStatus(t.attempt, func(r *running) { r.progress, r.outlook = p, r.outlook.withProgress(t, p) })
+	})
 	w.budgets.spend(&t.task, report.CPU, time.Now())
 	return report, err
 }
@@ -257,7 +259,7 @@ func (w *Worker) store(ctx context.Context, t *taskRun, path string) (blobs.Blob
 	counted := countingReader{f, func(n int) { w.updateStatus(t.attempt, func(r *running) { r.moved.Add(int64(n)) }) }}
 	blob, err := w.cfg.Intake.Write(ctx, t.output, counted, blobs.MaxBlobSize)
 	if err != nil {
-		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
+		return blobs.Blob{}, fmt.Errorf("%w: %w", errStoreOutput, err)
 	}
 	return blob, nil
 }

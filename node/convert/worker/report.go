@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"io/fs"
 	"time"
 
 	"malla/blobs"
@@ -22,6 +23,9 @@ const retryProposal = time.Second
 func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	log := w.log.With("job", t.job.ID, "task", t.task.ID, "attempt", t.number)
 	measured := w.measurement(t, made.report)
+	if t.task.Kind == state.Segment && measured.Bytes == 0 && w.cfg.State.View().Level() >= state.DurableLevel {
+		measured.Bytes = made.content.Blob.Size // users see it after the part is deleted
+	}
 	if made.verdict != nil {
 		measured.SSIM = made.report.SSIM
 	}
@@ -158,6 +162,13 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.Reason, c.Final = refusal.Error(), true
 		if refusal.Kind == state.Full && w.cfg.State.View().Level() >= state.FilmLevel {
 			c.Room = &t.room
+		}
+	case lacksBytes(err):
+		c.Reason = w.whyNoBytes(t, err)
+	case errors.Is(err, fs.ErrPermission):
+		c.Reason = "malla may not write to its data directory on this node: check the permissions"
+		if t.local {
+			c.Reason = "malla may not write to the destination or to your cache directory: check the permissions"
 		}
 	}
 	if err := w.report(ctx, c); err != nil {

@@ -129,7 +129,9 @@ type running struct {
 	stop     context.CancelFunc
 	waiting  bool // for a slot in its queue
 	fetching int  // number of reads that wait for unreachable nodes
+	hasInput bool
 	progress ffmpeg.Progress
+	outlook  Outlook
 	dir      string       // scratch folder; "" until it is created
 	outDir   string       // of its output; "" if that is dir
 	shared   string       // folder of its [wholeInput], if it uses one
@@ -253,6 +255,9 @@ type Progress struct {
 	ffmpeg.Progress
 	Waiting bool  // for a slot in its queue, or for nodes that have its input
 	Moved   int64 // changes whenever bytes are fetched, read, written or stored
+
+	Outlook
+	Fetching bool // it does not have its input yet
 }
 
 // Progress returns the progress of the tasks running on this node.
@@ -266,7 +271,7 @@ func (w *Worker) Progress() map[state.TaskID]Progress {
 			r.moved.Add(1)
 		}
 		r.size, r.written = size, written
-		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, size + r.moved.Load()}
+		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, size + r.moved.Load(), r.outlook, !r.hasInput}
 	}
 	return all
 }

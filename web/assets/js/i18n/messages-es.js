@@ -271,6 +271,47 @@ export const messages = {
   'The conversion needs more memory than allowed.': 'La conversión necesita más memoria de la permitida.',
   'The system stopped the conversion, probably because it ran out of memory.': 'El sistema detuvo la conversión, probablemente por falta de memoria.',
   'This node does not have enough free space for the output.': 'Este nodo no tiene espacio para el resultado.',
+  'the conversion failed on this node': 'la conversión falló en este nodo',
+  'the file is damaged, because parts of it are missing from all disks: upload it again':
+    'el archivo está dañado porque faltan partes en todos los discos: vuelve a subirlo',
+  'the file was changed or moved after the conversion was requested: convert it again':
+    'el archivo se cambió o se movió después de pedir la conversión: vuelve a convertirlo',
+  'the file was changed, moved or removed during the conversion': 'el archivo se cambió, se movió o se eliminó durante la conversión',
+  'the disk with the file is not connected to %s: connect it': 'el disco del archivo no está conectado a {1}: conéctalo',
+  'the folder of the file cannot be read on %s: check its disk and its permissions':
+    'no se puede leer la carpeta del archivo en {1}: revisa su disco y sus permisos',
+  'the file is missing from its folder on %s: put it back': 'el archivo falta en su carpeta de {1}: devuélvelo a su sitio',
+  'the file was not found in its folder on %s: put it back, or connect its disk':
+    'no se encontró el archivo en su carpeta de {1}: devuélvelo a su sitio o conecta su disco',
+  'malla has no permission to read the file on %s: give the user that runs malla access to it':
+    'malla no puede leer el archivo en {1}: da acceso al usuario que ejecuta malla',
+  'the file cannot be read from its folder on %s: check that the node runs, and that the file is there and unchanged':
+    'no se puede leer el archivo de su carpeta en {1}: comprueba que el nodo funciona y que el archivo sigue ahí sin cambios',
+  'the nodes that store the file cannot be reached: start them': 'los nodos que guardan el archivo no responden: inícialos',
+  'the file was not found on any node': 'no se encontró el archivo en ningún nodo',
+  'the result could not be stored, because too few nodes can be reached': 'no se pudo guardar el resultado porque responden muy pocos nodos',
+  'finished segments could not be fetched from the nodes that store them': 'no se pudieron obtener los segmentos terminados de los nodos que los guardan',
+  'malla may not write to its data directory on this node: check the permissions':
+    'malla no puede escribir en su directorio de datos en este nodo: revisa los permisos',
+  'there is no free space left on the node\'s disk': 'no queda espacio en el disco del nodo',
+  'the node\'s disk is failing': 'el disco del nodo está fallando',
+  'the node has no FFmpeg': 'el nodo no tiene FFmpeg',
+  'the node is too old for this work: upgrade it': 'el nodo es demasiado antiguo para este trabajo: actualízalo',
+  'several nodes died while they worked on this file, so it is not tried on the others':
+    'varios nodos se cayeron mientras trabajaban en este archivo, así que no se intenta en los demás',
+  'the converter crashed on this file more than once, so it is not tried on the other nodes: %s':
+    'el conversor falló más de una vez con este archivo, así que no se intenta en otros nodos: {1}',
+  'the node that ran it is gone': 'su nodo ya no responde',
+  'its node could not be reached': 'no se pudo contactar con su nodo',
+  'its node was paused': 'su nodo se puso en pausa',
+  'its node was stopped': 'su nodo se detuvo',
+  'its node was switched off or disconnected': 'su nodo se apagó o se desconectó',
+  'it took far longer than the other segments, so it was moved to another node': 'tardaba mucho más que los demás segmentos, así que pasó a otro nodo',
+  'the memory of its node ran short, so it was moved to another one': 'su nodo se quedaba sin memoria, así que pasó a otro',
+  'it gave way to a conversion that somebody asked for': 'cedió el paso a una conversión que pidió alguien',
+  'it could not be done before the upload was complete': 'no se pudo hacer antes de terminar la subida',
+  'The upload of the file has stopped. Run the same command again to continue it, or cancel this conversion.':
+    'La subida del archivo se ha detenido. Repite el mismo comando para continuarla, o cancela esta conversión.',
   'FFmpeg crashed while processing the file.': 'FFmpeg falló al procesar el archivo.',
   'FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the memory.':
     'FFmpeg generó imágenes que no coinciden con el original. Reinstálalo en este nodo y comprueba la memoria.',

@@ -1,0 +1,86 @@
+package worker
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"malla/blobs"
+	"malla/cluster/state"
+)
+
+// errStoreOutput marks the errors of storing an output.
+var errStoreOutput = errors.New("store output")
+
+// lacksBytes reports whether err means that stored data could not be read or written.
+func lacksBytes(err error) bool {
+	return errors.Is(err, blobs.ErrNotFound) || errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, blobs.ErrCorrupt)
+}
+
+// whyNoBytes explains such an error to users, without paths.
+func (w *Worker) whyNoBytes(t *taskRun, err error) string {
+	if errors.Is(err, errStoreOutput) {
+		return "the result could not be stored, because too few nodes can be reached"
+	}
+	if _, ok := errors.AsType[*partsError](err); ok {
+		return "finished segments could not be fetched from the nodes that store them"
+	}
+	view := w.cfg.State.View()
+	if problem := view.InputProblem(&t.job); problem != "" {
+		return problem
+	}
+	if m := view.Item(t.job.Input.Media); m != nil && view.InPlace(t.job.Input.Content.Blob.Ref) {
+		if why := w.whyNotServed(t, view, view.ParentOf(m)); why != "" {
+			return why
+		}
+	}
+	if isUnreachable(err) {
+		return "the nodes that store the file cannot be reached: start them"
+	}
+	return "the file was not found on any node"
+}
+
+// whyNotServed explains why a file of a served folder cannot be read, before a scan has found the cause. Only the node with
+// the folder can look.
+func (w *Worker) whyNotServed(t *taskRun, view *state.View, m *state.Media) string {
+	s, ok := view.Source(m.Source)
+	if !ok {
+		return ""
+	}
+	n, _ := view.Node(s.Node)
+	if s.Node == w.cfg.Node {
+		if why := whyUnreadable(filepath.Join(s.Dir, filepath.FromSlash(m.In)), m.Content.Blob.Size, n.Name); why != "" {
+			return why
+		}
+	}
+	for _, a := range slices.Backward(t.task.Failures(t.job.RetriedAt)) {
+		if a.Node == s.Node && a.Node != w.cfg.Node && a.Cause == state.Errored && a.Log == "" {
+			return a.Reason
+		}
+	}
+	return fmt.Sprintf("the file cannot be read from its folder on %s: check that the node runs, and that the file is there and unchanged", n.Name)
+}
+
+// whyUnreadable explains why the file at path is not the expected one, or returns "". Only a scan can tell a deleted file
+// from a disconnected disk.
+func whyUnreadable(path string, size int64, node string) string {
+	info, err := os.Stat(path)
+	if err == nil && info.Mode().IsRegular() { // opening a pipe would block
+		var f *os.File
+		if f, err = os.Open(path); err == nil {
+			f.Close()
+		}
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Sprintf("the file was not found in its folder on %s: put it back, or connect its disk", node)
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Sprintf("malla has no permission to read the file on %s: give the user that runs malla access to it", node)
+	case err == nil && info.Size() != size:
+		return "the file was changed or moved after the conversion was requested: convert it again"
+	}
+	return ""
+}
