@@ -53,6 +53,9 @@ type queuePositions struct {
 	Waiting   map[string]string `json:"waiting,omitempty"` // job id -> why no node can run it; its position is then 0
 }
 
+// longestQueue is how many of a user's newest jobs get positions: the largest batch, whose oldest jobs run first, and some more.
+const longestQueue = api.MaxConversions + 100
+
 // queueEvents returns the queue positions of the user's newest pending jobs, if they changed.
 func (s *stream) queueEvents(view *state.View) []event {
 	if s.public {
@@ -62,7 +65,7 @@ func (s *stream) queueEvents(view *state.View) []event {
 	var found []*state.Job
 	n, queued := 0, view.CountJobs(s.call.UserID(), state.Queued)
 	for j := range view.JobsOf(s.call.UserID()) {
-		if len(found) == queued || n == jobs.MaxListed { // no list shows more
+		if len(found) == queued || n == longestQueue {
 			break
 		}
 		if n++; j.State == state.Queued {

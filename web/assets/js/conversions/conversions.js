@@ -4,6 +4,7 @@
 // For tests and scripts: #jobs [data-job=ID][data-status] with [data-action=play|download|share|retry|cancel|details] and a
 // select.job-priority; #jobs-filter #jobs-refresh.
 
+import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { ask } from '../router.js';
 import { ago, bytes, dateTime, decimal, percent, span } from '../format.js';
@@ -14,7 +15,10 @@ import { jobs, loadStats, stats, wanted } from './jobs.js';
 import { failureText, flawText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
 import { Button, Empty, icon, Select } from '../ui/components.js';
 import { Rows } from '../ui/virtuallist.js';
+import { loadHeadOfQueue, ordered } from './joborder.js';
 import { Spread } from './lanes.js';
+import { Steps } from './steps.js';
+import { useTasks } from './tasks.js';
 import { minute } from '../state.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
@@ -26,7 +30,8 @@ const rowHeight = 130; // estimated, in pixels
 
 /** The view. */
 export function Conversions() {
-  const ids = jobs.ids.value;
+  const ids = ordered.value;
+  useEffect(loadHeadOfQueue, [ids]);
   const failure = jobs.failure.value;
   const nothing = jobs.ready.value && ids.length === 0;
   return h('section', { class: 'card' },
@@ -76,12 +81,19 @@ function Row({ job: record, ...place }) {
       job.status === 'processing' && h('div', { class: 'job-progress' },
         h('progress', { max: 100, value: job.progress ?? 0, 'aria-label': t('jobs.progressName', { name: job.input_file }) }),
         h('span', { class: 'number small' }, percent((job.progress ?? 0) / 100))),
-      (job.segments ?? 0) > 1 && h(Spread, { job }),
+      ((job.segments ?? 0) > 1 || (job.attempt ?? 0) > 1) && h(Work, { job }),
       h('p', { class: 'small muted job-facts', title: dateTime(job.created_at) }, factsOf(job).join(' · ')),
       notes.length > 0 && h('ul', { class: 'small muted job-notes' }, notes.map((text) => h('li', { key: text }, text))),
       failureText(job) && h('p', { class: 'notice bad job-error' }, failureText(job)),
       flawText(job) && h('p', { class: 'notice warn job-error job-flaw' }, icon('alert'), flawText(job)),
       h(Actions, { job })));
+}
+
+/** What the machines do for a job. @param {{job: Job}} props */
+function Work({ job }) {
+  const tasks = useTasks(job);
+  if (job.status === 'failed' || job.status === 'pending') return null;
+  return [h(Steps, { key: 'steps', job, tasks }), h(Spread, { key: 'spread', tasks, isOver: isOver(job) })];
 }
 
 /** @param {Job} job */
@@ -91,6 +103,7 @@ function factsOf(job) {
   if (node && !((job.segments ?? 0) > 1)) facts.push(t('jobs.onNode', { node }));
   if (job.status === 'completed') {
     if (job.duration_seconds !== undefined) facts.push(t('jobs.took', { span: span(job.duration_seconds) }));
+    if (job.time_saved_seconds) facts.push(t('jobs.saved', { span: span(Math.round(job.time_saved_seconds)) }));
     if (job.output_size_bytes !== undefined) facts.push(`${bytes(job.input_size_bytes)} → ${bytes(job.output_size_bytes)}`);
     const reduction = reductionText(job);
     if (reduction) facts.push(reduction);

@@ -1,14 +1,19 @@
 // The job details dialog: the segments of a conversion with node, attempt and time, and its log.
 
+import * as preact from '../../vendor/preact/preact.js';
 import * as api from '../api.js';
 import { calm } from '../channel.js';
 import { byId, h, KeyedList, pressOne, setText, showMessage } from '../ui/dom.js';
-import { bytes, dateTime, decimal, percent, span } from '../format.js';
+import { bytes, clock, dateTime, decimal, percent, span } from '../format.js';
+import { FilmCharts } from './filmchart.js';
 import { optionText } from './formats.js';
 import { busy } from '../ui/frame.js';
-import { has, onLanguage, t, tn } from '../i18n.js';
-import { failureText, flawText, headway, isOver, remarks, statusLook, statusText } from './jobtext.js';
+import { has, onLanguage, t } from '../i18n.js';
+import { failureText, flawText, headway, isOver, remarks, scoreText, statusLook, statusText } from './jobtext.js';
 import { valueText } from './options.js';
+import { Spread } from './lanes.js';
+import { localised } from '../nodetext.js';
+import { Steps } from './steps.js';
 
 const refreshEvery = 2000; // ms between refreshes of a running job
 const looks = { finished: 'good', assigned: 'info', blocked: '', waiting: '', given_up: 'bad', dropped: '' }; // task state -> badge
@@ -34,7 +39,7 @@ export function openJob(next) {
   showMessage(byId('job-error'), '');
   setText(byId('job-log'), '');
   rows.render([]);
-  byId('job-strip').replaceChildren();
+  preact.render(null, byId('job-work'));
   showPart(false);
   byId('job-dialog').showModal();
   refresh();
@@ -112,7 +117,7 @@ function render() {
   showMessage(byId('job-flaw'), flawText(job));
   byId('job-remarks').replaceChildren(...remarks(job).map((text) => h('li', { text })));
   byId('job-facts').replaceChildren(...factsOf().flatMap(([name, value]) => [h('dt', { text: name }), h('dd', { text: value })]));
-  renderPieces(job.tasks);
+  renderTasks(job.tasks);
 }
 
 function factsOf() {
@@ -121,54 +126,33 @@ function factsOf() {
   if (options.length) facts.push([t('convert.options'), options.join(' · ')]);
   if (job.priority) facts.push([t('priority.label'), t('priority.' + job.priority)]);
   if (Number.isFinite(job.duration_seconds)) facts.push([t('job.took'), job.reused ? t('jobs.reused') : span(job.duration_seconds)]);
+  if (job.time_saved_seconds) facts.push([t('job.saved'), t('job.savedText', { span: span(Math.round(job.time_saved_seconds)) })]);
+  if (job.output_size_bytes) facts.push([t('job.size'), `${bytes(job.input_size_bytes)} → ${bytes(job.output_size_bytes)}`]);
   if (job.output_file) facts.push([t('job.output'), job.output_file]);
   return facts;
 }
 
-// renderPieces draws a strip with one square per segment, and a table with the same information as text.
-function renderPieces(tasks) {
+// renderTasks draws the steps, the lanes and the charts, and a table with the same information as text.
+function renderTasks(tasks) {
   if (!tasks) return;
+  const parts = [preact.h(Steps, { job, tasks }), preact.h(Spread, { tasks, isOver: isOver(job) }), preact.h(FilmCharts, { job })];
+  preact.render(parts, byId('job-work'));
   const wanted = tasks.filter((task) => task.state !== 'dropped' || task.attempts.length > 0);
   rows.render(wanted);
   byId('job-pieces-empty').hidden = wanted.length > 0;
   byId('job-pieces').closest('table').hidden = wanted.length === 0;
-  const pieces = tasks.filter((task) => task.kind === 'segment' && task.state !== 'dropped');
-  const strip = byId('job-strip');
-  strip.hidden = pieces.length === 0;
-  while (strip.children.length > pieces.length) strip.lastElementChild.remove();
-  while (strip.children.length < pieces.length) strip.append(h('span'));
-  pieces.forEach((task, i) => {
-    const square = strip.children[i];
-    Object.assign(square.dataset, { state: task.state, again: String(task.attempts.length > 0) });
-    square.title = `${pieceName(task)}: ${pieceText(task)}`;
-  });
-  const count = (state) => pieces.filter((task) => task.state === state).length;
-  strip.setAttribute('aria-label', t('job.strip', { done: decimal(count('finished')), running: decimal(count('assigned')), all: decimal(pieces.length) }));
-  showLegend(pieces);
-}
-
-function showLegend(pieces) {
-  const states = [...new Set(pieces.map((task) => task.state))];
-  const items = states.map((state) => h('li', {}, h('span', { class: 'square', data: { state } }), `${stateName(state)} ${decimal(pieces.filter((task) => task.state === state).length)}`));
-  const again = pieces.filter((task) => task.attempts.length > 0).length;
-  if (again) items.push(h('li', {}, h('span', { class: 'square', data: { state: 'waiting', again: 'true' } }), tn('job.again', again)));
-  byId('job-legend').replaceChildren(...items);
 }
 
 const stateName = (state) => (has('task.state.' + state) ? t('task.state.' + state) : state);
 
 function pieceName(task) {
-  if (task.kind === 'segment') return t('task.segment', { n: decimal((task.seq ?? 0) + 1) });
+  if (task.segment) return t('task.segment', { n: decimal(task.segment) });
   return has('task.kind.' + task.kind) ? t('task.kind.' + task.kind) : task.kind;
 }
 
-// pieceText describes the status of a task.
-function pieceText(task) {
-  const words = [task.state === 'assigned' ? `${stateName(task.state)} ${percent((task.progress ?? 0) / 100)}` : stateName(task.state)];
-  if (task.node) words.push(t('jobs.onNode', { node: task.node }));
-  if (task.attempt > 1) words.push(tn('jobs.attempts', task.attempt));
-  if (task.took_seconds) words.push(span(task.took_seconds));
-  return words.join(', ');
+function stateText(task) {
+  if (task.fetching) return t('spread.fetching');
+  return task.state === 'assigned' ? `${stateName(task.state)} ${percent((task.progress ?? 0) / 100)}` : stateName(task.state);
 }
 
 function makeRow() {
@@ -187,7 +171,7 @@ function makeRow() {
       setText(name, pieceName(task));
       setText(result, resultText(task));
       badge.className = `badge ${looks[task.state] ?? ''}`;
-      setText(badge, task.state === 'assigned' ? `${stateName(task.state)} ${percent((task.progress ?? 0) / 100)}` : stateName(task.state));
+      setText(badge, stateText(task));
       setText(cells.node, task.node ?? '');
       setText(cells.attempt, task.attempt > 0 ? decimal(task.attempt) : '');
       setText(cells.took, timeOf(task));
@@ -197,10 +181,12 @@ function makeRow() {
   };
 }
 
-/** @param {{crf?: number, size_bytes?: number, score?: number}} task a segment for which malla may have chosen the CRF */
-function resultText({ crf, size_bytes: size = 0, score }) {
-  const scored = score && job?.metric ? [`${job.metric.toUpperCase()} ${decimal(score, score < 1 ? 4 : 2)}`] : [];
-  return crf ? [`CRF ${decimal(crf, 1)}`, bytes(size), ...scored].join(' · ') : '';
+// resultText has a segment's place in the film, and what is known of its result.
+function resultText({ start_seconds: start = 0, length_seconds: length, crf, size_bytes: size, score }) {
+  return [
+    length && `${clock(start)}–${clock(start + length)}`, crf && `CRF ${decimal(crf, 1)}`, size && bytes(size),
+    score && job?.metric && `${job.metric.toUpperCase()} ${scoreText(score)}`,
+  ].filter(Boolean).join(' · ');
 }
 
 // timeOf is the duration of a finished task, or the speed of a running one.
@@ -211,7 +197,8 @@ function timeOf(task) {
 
 function showTries(el, attempts) {
   el.hidden = attempts.length === 0;
-  const texts = attempts.map((a) => t('job.try', { n: decimal(a.number), node: a.node, cause: has('task.cause.' + a.cause) ? t('task.cause.' + a.cause) : a.cause, reason: a.reason }));
+  const texts = attempts.map(({ number, node, cause, reason }) =>
+    t('job.try', { n: decimal(number), node, cause: has('task.cause.' + cause) ? t('task.cause.' + cause) : cause, reason: localised(reason) }));
   if ([...el.children].map((li) => li.textContent).join('\n') === texts.join('\n')) return;
   el.replaceChildren(...texts.map((text) => h('li', { text })));
 }

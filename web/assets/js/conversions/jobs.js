@@ -33,6 +33,9 @@ import { List } from '../store.js';
  * @property {string} [redone_reason]
  * @property {string[]} [flaws] codes of the notes that say that the output is incomplete or damaged
  * @property {number} [progress] of 100
+ * @property {string} [step] of a running job
+ * @property {number} [upload_progress] of 100, while its input is being uploaded
+ * @property {number} [time_saved_seconds]
  * @property {number} [attempt]
  * @property {number} [segments]
  * @property {number} [queue_position]

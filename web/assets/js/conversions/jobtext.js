@@ -1,6 +1,6 @@
 // Job status texts shared by the Conversions view and the dashboard.
 
-import { decimal, percent, span } from '../format.js';
+import { bytes, decimal, percent, span } from '../format.js';
 import { has, t } from '../i18n.js';
 import { localised, noteText } from '../nodetext.js';
 
@@ -36,16 +36,23 @@ export function reductionText(job) {
   return t(n > 0 ? 'jobs.smaller' : 'jobs.larger', { part: percent(Math.abs(n) / 100) });
 }
 
+/** A score of SSIM, which is at most 1, or of VMAF or XPSNR. */
+export const scoreText = (score) => decimal(score, score <= 1 ? 4 : 2);
+
 /** Whether a job has ended. It changes again only if it is retried. */
 export const isOver = (job) => !['pending', 'processing'].includes(job.status);
 
-/** Short phrases about a job's progress: queue position, segments, speed and remaining time. */
+/** Short phrases about a job's progress: queue position, step, segments, speed, size and remaining time. */
 export function headway(job) {
   const words = [];
   if (job.status === 'pending' && job.queue_position > 0) words.push(t('jobs.place', { n: decimal(job.queue_position) }));
+  if (job.upload_progress !== undefined) words.push(t('jobs.uploaded', { part: percent(job.upload_progress / 100) }));
+  else if (has('jobs.step.' + job.step)) words.push(t('jobs.step.' + job.step));
   if (!isOver(job) && job.segments > 0) words.push(t('jobs.segments', { done: decimal(job.segments_done ?? 0), all: decimal(job.segments) }));
   if (job.status !== 'processing') return words;
-  if (job.speed > 0) words.push(t('jobs.speed', { times: decimal(job.speed, job.speed < 10 ? 1 : 0) }));
+  if (job.fps > 0) words.push(t('jobs.fps', { n: decimal(job.fps, job.fps < 10 ? 1 : 0) }));
+  else if (job.speed > 0 && !job.segments) words.push(t('jobs.speed', { times: decimal(job.speed, job.speed < 10 ? 1 : 0) }));
+  if (job.expected_size_bytes) words.push(t('jobs.expectedSize', { size: bytes(job.expected_size_bytes) }));
   if (Number.isFinite(job.eta_seconds)) words.push(t('jobs.left', { span: span(Math.max(1, Math.round(job.eta_seconds))) }));
   return words;
 }

@@ -1,49 +1,89 @@
 // @ts-check
-// Shows how the segments of a running conversion spread over the machines: one lane for each, with the film's timeline from left to right.
+// Shows how the segments of a conversion spread over the machines: one lane for each, with the film's timeline from left to right.
+// A machine that lost a segment keeps its lane.
 //
-// For tests and scripts: .spread [data-lane=NODE], where '' has the waiting segments; rect[data-state].
+// For tests and scripts: .spread [data-lane=NODE], where '' has the waiting segments, with [data-lost] if it lost work; rect[data-state];
+// .takeovers [data-from=NODE].
 
-import { useEffect, useMemo } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
-import { useSignal } from '../../vendor/preact/signals.js';
-import * as api from '../api.js';
-import { calm } from '../channel.js';
-import { decimal } from '../format.js';
-import { t } from '../i18n.js';
-import { isOver } from './jobtext.js';
+import { decimal, listed } from '../format.js';
+import { has, t, tn } from '../i18n.js';
+import { lengthOf, nodeOf, placed, segmentsOf } from './tasks.js';
 
-/** @typedef {{kind: string, state: string, node?: string, progress: number}} Task */
-/** @typedef {Task & {at: number}} Segment at: its index among the segments */
+/** @typedef {import('./tasks.js').Task} Task */
+/** @typedef {import('./tasks.js').Segment} Segment */
+/** @typedef {{task: Task, cause: string}} Loss */
 
-/** @param {{name: string, segments: Segment[], all: number}} props name: of the node */
-function Lane({ name, segments, all }) {
-  const done = segments.filter(({ state }) => state === 'finished').length;
-  const gap = all > 150 ? 0 : 0.1; // of a segment's width
-  /** @type {(at: number, state: string, part?: number) => import('../ui/components.js').Children} */
-  const block = (at, state, part = 1) => h('rect', { key: `${at} ${state}`, x: at + gap / 2, width: (1 - gap) * part, height: 1, 'data-state': state });
-  return h('li', { 'data-lane': name },
-    h('bdi', { class: name ? '' : 'muted' }, name || t('spread.waiting')),
-    h('svg', { viewBox: `0 0 ${all} 1`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
-      segments.map(({ at, state, progress }) => [block(at, state), state === 'assigned' && block(at, 'progress', progress / 100)])),
-    h('span', { class: 'number muted' }, name ? t('spread.done', { n: decimal(done) }) : decimal(segments.length)));
+const mostNamed = 5; // segments in a sentence
+
+/**
+ * The work that each machine began and had to give up.
+ * @param {Task[]} tasks
+ * @returns {Map<string, Loss[]>}
+ */
+function lossesOf(tasks) {
+  const losses = new Map();
+  for (const task of tasks.filter(({ state }) => state !== 'dropped')) {
+    for (const [node, { cause }] of new Map(task.attempts.map((attempt) => [attempt.node, attempt]))) {
+      if (node !== nodeOf(task)) losses.set(node, [...(losses.get(node) ?? []), { task, cause }]);
+    }
+  }
+  return losses;
 }
 
-/** The lanes. They stay when the job ends. @param {{job: import('./jobs.js').Job}} props */
-export function Spread({ job }) {
-  const tasks = useSignal(/** @type {Task[]} */ ([]));
-  const loadSoon = useMemo(() => {
-    let newest = 0;
-    return calm(async () => {
-      const mine = ++newest;
-      const answer = await api.job(job.job_id).catch(() => null); // the next event tries again
-      if (answer && mine === newest) tasks.value = answer.tasks ?? [];
-    }, 100, 1000);
-  }, [job.job_id]);
-  useEffect(() => { if (job.status === 'processing' || (isOver(job) && tasks.peek().length)) loadSoon(); }, [job]);
-  const segments = tasks.value.filter(({ kind, state }) => kind === 'segment' && state !== 'dropped').map((task, at) => ({ ...task, at }));
-  if (!segments.length || job.status === 'failed' || job.status === 'pending') return null;
-  const lanes = Map.groupBy(segments, ({ state, node = '' }) => (state === 'assigned' || state === 'finished' ? node : ''));
-  return h('ul', { class: 'spread small', 'aria-label': t('spread.title') },
-    [...lanes].sort(([a], [b]) => Number(!a) - Number(!b) || a.localeCompare(b))
-      .map(([name, some]) => h(Lane, { key: name, name, segments: some, all: segments.length })));
+/** @param {{name: string, all: Segment[], lost: Loss[], isOver: boolean}} props name: of the node */
+function Lane({ name, all, lost, isOver }) {
+  const own = all.filter(({ task }) => nodeOf(task) === name);
+  const gone = all.filter(({ task }) => lost.some((loss) => loss.task === task));
+  const done = own.filter(({ task }) => task.state === 'finished').length;
+  const length = lengthOf(all);
+  /** @type {(segment: Segment, state: string, part?: number) => import('../ui/components.js').Children} */
+  const block = ({ start, seconds }, state, part = 1) => h('rect', {
+    key: `${start} ${state}`, x: start, width: (seconds - Math.min(seconds / 4, length / 300)) * part, height: 1, 'data-state': state,
+  });
+  const isFetching = !done && own.length > 0 && own.every(({ task }) => task.fetching);
+  const status = isFetching ? t('spread.fetching') : t('spread.done', { n: decimal(done) });
+  return h('li', { 'data-lane': name, 'data-lost': lost.at(-1)?.cause },
+    h('bdi', { class: name ? '' : 'muted' }, name || t(isOver ? 'spread.undone' : 'spread.waiting')),
+    h('svg', { viewBox: `0 0 ${length} 1`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
+      gone.map((segment) => block(segment, 'lost')),
+      own.map((segment) => [
+        block(segment, segment.task.state), segment.task.state === 'assigned' && block(segment, 'progress', segment.task.progress / 100),
+      ])),
+    h('span', { class: 'number muted' }, name ? status : decimal(own.length), gone.length > 0 && `, ${tn('spread.lost', gone.length)}`));
+}
+
+/** Names some tasks within a sentence. @param {Task[]} tasks */
+function workText(tasks) {
+  const numbers = tasks.flatMap(({ segment }) => (segment ? [decimal(segment)] : []));
+  const others = new Set(tasks.filter(({ segment }) => !segment).map(({ kind }) => t(has('takeover.' + kind) ? 'takeover.' + kind : 'takeover.other')));
+  const segments = tn(numbers.length > mostNamed ? 'takeover.many' : 'takeover.segments', numbers.length, { numbers: listed(numbers) });
+  return listed([...(numbers.length ? [segments] : []), ...others]);
+}
+
+/** Says what happened to a machine, and who has its work now. @type {(node: string, lost: Loss[], isOver: boolean) => string} */
+function takeoverText(node, lost, isOver) {
+  const { cause } = lost.find((loss) => loss.cause === 'lost') ?? lost[0];
+  const tasks = lost.map(({ task }) => task);
+  const [taken, open] = [tasks.filter(nodeOf), tasks.filter((task) => !nodeOf(task))];
+  const heirs = [...new Set(taken.map(nodeOf))].sort();
+  return [
+    t(has('takeover.cause.' + cause) ? 'takeover.cause.' + cause : 'takeover.cause.failed', { node }),
+    taken.length && tn('takeover.by', heirs.length, { nodes: listed(heirs), work: workText(taken) }),
+    open.length && !isOver && t('takeover.open', { work: workText(open) }),
+  ].filter(Boolean).join(' ');
+}
+
+/** The lanes, and who took over from whom. @param {{tasks: Task[], isOver: boolean}} props */
+export function Spread({ tasks, isOver }) {
+  const all = placed(segmentsOf(tasks));
+  const losses = lossesOf(tasks);
+  const names = [...new Set([...all.map(({ task }) => nodeOf(task)), ...losses.keys()])].sort((a, b) => Number(!a) - Number(!b) || a.localeCompare(b));
+  const takeovers = [...losses].filter(([, lost]) => !isOver || lost.some(({ task }) => nodeOf(task)));
+  return [
+    all.length > 0 && h('ul', { key: 'lanes', class: 'spread small', 'aria-label': t('spread.title') },
+      names.map((name) => h(Lane, { key: name, name, all, lost: losses.get(name) ?? [], isOver }))),
+    takeovers.length > 0 && h('ul', { key: 'takeovers', class: 'takeovers small' },
+      takeovers.map(([node, lost]) => h('li', { key: node, 'data-from': node }, takeoverText(node, lost, isOver)))),
+  ];
 }
