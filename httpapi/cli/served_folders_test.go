@@ -86,6 +86,9 @@ func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("a.wav", 220, 2)
+	if out := f.shell.ok("status"); strings.Contains(out, "external folder") {
+		t.Errorf("status: %q, want no note about a folder that has copies", out)
+	}
 	if out, want := f.shell.ok("folders", "rm", dir), "you can disconnect its disk"; !strings.Contains(out, want) {
 		t.Errorf("rm: %q, want %q in it", out, want)
 	}
@@ -114,6 +117,9 @@ func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	dir, name := f.add("alone.wav", 440, 0), f.node.Name()
+	if out, want := f.shell.ok("status"), "1 external folder has files that are only on "+name; !strings.Contains(out, want) {
+		t.Errorf("status: %q, want %q in it", out, want)
+	}
 	f.shell.fails(exitFailed, "alone.wav", "folders", "rm", dir)
 	f.shell.fails(exitFailed, "alone.wav", "nodes", "leave", name)
 	var p *httpapi.Problem
