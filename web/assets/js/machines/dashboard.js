@@ -1,6 +1,6 @@
 // @ts-check
 // The dashboard: health, activity, risks and recommended actions. It needs no sign-in: anonymous visitors see the data from /workers/stats,
-// and conversions with masked names.
+// and conversions with masked names. Users see the names of their own.
 //
 // For tests and scripts: see findings.js, zonecards.js, nodecards.js, meshactivity.js and charts.js; #dash-links.
 
@@ -9,6 +9,7 @@ import { h } from '../../vendor/preact/preact.js';
 import { signal } from '../../vendor/preact/signals.js';
 import { addressOf, view } from '../router.js';
 import * as api from '../api.js';
+import { calm } from '../channel.js';
 import { unreachable } from '../failover.js';
 import { Condition, second, Unknown } from './findings.js';
 import { decimal } from '../format.js';
@@ -39,6 +40,7 @@ const stats = signal(/** @type {Stats | null} */ (null));
 const heard = signal(0); // when the stats arrived
 const failure = signal('');
 const jobs = signal(/** @type {import('../conversions/jobs.js').Job[]} */ ([]));
+const ownNames = signal(/** @type {Map<string, string>} */ (new Map())); // job id -> file name, of the user's own recent jobs
 const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
 const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
 const lines = signal(/** @type {Map<string, number | undefined>} */ (new Map())); // bytes per second, by the name of a convert-only node
@@ -54,6 +56,10 @@ function take(now) {
 
 const loadStats = () => api.workerStats().then(take, (error) => { failure.value = error.message; });
 const loadJobs = () => api.publicJobs(recent).then((all) => { jobs.value = all; }, () => {}); // the dashboard works without them
+const loadOwnNames = () => user.peek() && api.list('jobs', { limit: recent }).then((/** @type {{jobs: import('../conversions/jobs.js').Job[]}} */ own) => {
+  if (user.peek()) ownNames.value = new Map(own.jobs.map(({ job_id: id, input_file: name }) => [id, name]));
+}, () => {}); // they stay masked
+const loadOwnNamesSoon = calm(loadOwnNames, 100);
 const loadPast = () => api.history().then((all) => { moments.value = all; }, () => {});
 const isAdmin = () => user.peek()?.role === 'admin';
 const loadWork = () => isAdmin() && api.work().then((all) => { work.value = all; }, () => {});
@@ -72,6 +78,7 @@ async function loadLines() {
 function load() {
   loadStats().then(loadLines);
   loadJobs();
+  loadOwnNames();
   loadPast();
   loadWork();
   loadFolders();
@@ -94,6 +101,7 @@ function watch() {
   load();
   return () => {
     live.stop();
+    ownNames.value = new Map();
     timers.forEach(clearInterval);
   };
 }
@@ -101,6 +109,7 @@ function watch() {
 /** Inserts or updates a job from an event. @param {import('../conversions/jobs.js').Job} job */
 function takeJob(job) {
   const others = jobs.peek().filter(({ job_id: id }) => id !== job.job_id);
+  if (others.length === jobs.peek().length) loadOwnNamesSoon();
   jobs.value = [job, ...others].sort((a, b) => b.created_at.localeCompare(a.created_at)).slice(0, recent);
 }
 
@@ -108,7 +117,7 @@ function takeJob(job) {
 export function Dashboard() {
   const isSeen = view.value === 'dashboard';
   const isFirst = user.value?.role === 'admin';
-  useEffect(() => (isSeen ? watch() : undefined), [isSeen, isFirst]);
+  useEffect(() => (isSeen ? watch() : undefined), [isSeen, isFirst, user.value?.username]);
   if (!isSeen) return null;
   const now = stats.value;
   if (unreachable.value || failure.value) return h(Unknown, { reason: unreachable.value ? t('error.network') : failure.value });
@@ -116,6 +125,7 @@ export function Dashboard() {
   const { storage, workers } = now;
   const findings = now.findings ?? missing(workers);
   const nodes = isFirst ? workers.map((node) => ({ ...node, line: lines.value.get(node.worker_id) })) : workers;
+  const named = jobs.value.map((job) => ({ ...job, input_file: ownNames.value.get(job.job_id) ?? job.input_file }));
   return [
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' },
@@ -126,7 +136,7 @@ export function Dashboard() {
       isFirst && h(ForWhom, { users: work.value }),
       isFirst && h(Sources, { nodes: workers.filter((node) => !node.convert_only).length }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
-    h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
+    h(Recent, { key: 'jobs', jobs: named, isAdmin: isFirst }),
   ];
 }
 

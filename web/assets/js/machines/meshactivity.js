@@ -59,7 +59,7 @@ export const ForWhom = ({ users }) => h('section', { class: 'card dash-card', id
 const columns = ['input', 'format', 'status', 'node', 'duration', 'reduction'];
 
 /**
- * The latest conversions of everybody; the API masks names. Administrators open their logs.
+ * The latest conversions of everybody, with masked names for those of others. Administrators open their logs.
  * @param {{jobs: import('../conversions/jobs.js').Job[], isAdmin: boolean}} props
  */
 export const Recent = ({ jobs, isAdmin }) => h('section', { class: 'dash-part', 'aria-labelledby': 'jobs-recent' },
