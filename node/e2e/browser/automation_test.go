@@ -25,7 +25,10 @@ func TestAutomationInABrowser(t *testing.T) {
 	do(t, page, "begin a rule", to("conversions"), click(`[data-part="rules"]`), click("#rule-add"), visible("#rule-form"))
 	enter("folder", "Nowhere")
 	mentions(t, page, "#rule-preview", "is not in your library")
-	enter("folder", "Films")
+	do(t, page, "browse to the folder", click(`#directories [data-action="up"]`), click(`#directories [data-directory="Films"]`),
+		visible(`#directories[data-path="Films"]`))
+	becomes(t, page, "its path", `document.querySelector('#sheet-folder').value`, "Films")
+	usable(t, page, "a new rule")
 	mentions(t, page, "#rule-preview", "1 file of")
 	do(t, page, "add it", click("#sheet-submit"), visible(`#rules [data-status="active"]`))
 	mentions(t, page, "#rules", "1 version")

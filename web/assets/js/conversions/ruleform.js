@@ -13,6 +13,7 @@ import { bytes, span } from '../format.js';
 import { purposeText } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
+import { FolderPicker } from '../library/folderpicker.js';
 import { loadPresets, presets } from './presets.js';
 import { addressOf, go } from '../router.js';
 
@@ -84,8 +85,8 @@ function RuleForm({ folder, playlists }) {
       label: t('rules.files'), value: files.value, choices: kinds, text: (name) => t('rules.files.' + name),
       choose: (name) => { files.value = name; },
     }),
-    files.value === 'folder' && h(Field,
-      { key: 'folder', name: 'folder', label: t('rules.files.folder'), value: folder, hint: t('rules.folder.hint'), required: true }),
+    files.value === 'folder' && h(FolderPicker,
+      { key: 'folder', label: t('rules.files.folder'), hint: t('rules.folder.hint'), start: folder, picked: () => { edits.value += 1; } }),
     files.value === 'playlist' && h(SelectField, { name: 'playlist', label: t('rules.files.playlist'), choices: playlists.map(({ id, name }) => [id, name]) }),
     files.value === 'next_episodes' &&
       numberField('next_episodes', 'rules.files.next_episodes', { value: '3', min: 1, max: 50, hint: t('rules.episodes.hint') }),

@@ -26,7 +26,7 @@ export default {
   'rules.files.folder': 'Folder',
   'rules.files.playlist': 'Playlist',
   'rules.files.next_episodes': 'Next episodes',
-  'rules.folder.hint': 'A path such as Films, or / for your whole library.',
+  'rules.folder.hint': 'Choose a folder, or type its path. / is your whole library.',
   'rules.episodes.hint': 'Of each series that you are watching.',
   'rules.library': 'Whole library',
   'rules.next.one': 'Next episode',

@@ -26,7 +26,7 @@ export default {
   'rules.files.folder': 'Carpeta',
   'rules.files.playlist': 'Lista',
   'rules.files.next_episodes': 'Próximos episodios',
-  'rules.folder.hint': 'Una ruta como Películas, o / para toda tu biblioteca.',
+  'rules.folder.hint': 'Elige una carpeta o escribe su ruta. / es toda tu biblioteca.',
   'rules.episodes.hint': 'De cada serie que estás viendo.',
   'rules.library': 'Toda la biblioteca',
   'rules.next.one': 'Próximo episodio',
