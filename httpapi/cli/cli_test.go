@@ -189,7 +189,10 @@ func TestFileLifecycle(t *testing.T) {
 		t.Errorf("get to the standard output: %d bytes", len(out))
 	}
 
-	link := strings.TrimSpace(s.ok("share", "song.wav", "--minutes", "5"))
+	link, warning, exit := s.run("", "share", "song.wav", "--minutes", "5")
+	if link = strings.TrimSpace(link); exit != 0 || !strings.Contains(warning, "works only on this computer") {
+		t.Fatalf("share: exit code %d, %q, want 0 and a warning about %s", exit, warning, link)
+	}
 	res, err := http.Get(link)
 	if err != nil {
 		t.Fatal(err)

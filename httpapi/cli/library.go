@@ -204,6 +204,7 @@ func (c ShareCmd) Run(env *Env, s *session) error {
 	}
 	fmt.Fprintln(env.Stdout, link)
 	_, err = fmt.Fprintf(env.Stderr, "The link expires in %d minutes, at %s.%s\n", shared.ExpiresIn, formatTime(shared.ExpiresAt), beside)
+	s.warnIfLoopback(env, link)
 	return err
 }
 

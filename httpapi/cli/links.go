@@ -183,6 +183,7 @@ func (c LinksAddCmd) Run(env *Env, s *session) error {
 	}
 	fmt.Fprintln(env.Stdout, address)
 	_, err = fmt.Fprintln(env.Stderr, termsOf(made))
+	s.warnIfLoopback(env, address)
 	return err
 }
 

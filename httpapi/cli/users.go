@@ -201,7 +201,7 @@ func (c UsersAddCmd) Run(env *Env, s *session) error {
 		_, err = fmt.Fprintf(env.Stdout, "%s can log in.\n", made.Username)
 		return err
 	}
-	return env.printLink(*made.Link, made.Username+" can set a password with this link", 1)
+	return s.printLink(env, *made.Link, made.Username+" can set a password with this link", 1)
 }
 
 // NewRole holds the flags for the role of a new user.
@@ -219,13 +219,14 @@ func (r NewRole) role() string {
 
 // printLink prints only the URL to standard output, for scripts, and its description to standard
 // error.
-func (e *Env) printLink(link api.Link, what string, uses int) error {
+func (s *session) printLink(env *Env, link api.Link, what string, uses int) error {
 	times := "once"
 	if uses > 1 {
 		times = fmt.Sprint(uses, " times")
 	}
-	fmt.Fprintf(e.Stderr, "%s. It works %s and expires at %s:\n", sanitize(what), times, link.ExpiresAt.Local().Format("2006-01-02 15:04"))
-	_, err := fmt.Fprintln(e.Stdout, link.URL)
+	fmt.Fprintf(env.Stderr, "%s. It works %s and expires at %s:\n", sanitize(what), times, link.ExpiresAt.Local().Format("2006-01-02 15:04"))
+	_, err := fmt.Fprintln(env.Stdout, link.URL)
+	s.warnIfLoopback(env, link.URL)
 	return err
 }
 
@@ -264,7 +265,7 @@ func (c UsersInviteCmd) Run(env *Env, s *session) error {
 	if made.Library {
 		what += ", and then sees your whole library"
 	}
-	return env.printLink(api.Link{URL: made.URL, ExpiresAt: made.ExpiresAt}, what, made.People)
+	return s.printLink(env, api.Link{URL: made.URL, ExpiresAt: made.ExpiresAt}, what, made.People)
 }
 
 const shownID = 8 // characters of an invitation's id in lists
@@ -462,7 +463,7 @@ func (c UsersResetCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(link)
 	}
-	return env.printLink(link, c.Name+" can set a new password with this link", 1)
+	return s.printLink(env, link, c.Name+" can set a new password with this link", 1)
 }
 
 // UsersRmCmd deletes accounts.

@@ -267,10 +267,13 @@ func TestUserJourneyInABrowser(t *testing.T) {
 		t.Errorf("of what the mesh converts the page tells %q, want told with the prefix \"Constant quality\" and \".mkv\" in told", told)
 	}
 	do(t, page, "see the job finish", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
-		visible(`#jobs [data-status="completed"]`), to("everything"), visible(in("film_converted.webm", "play")))
+		visible(`#jobs [data-status="completed"]`), to("dashboard"))
+	mentions(t, page, "#job-rows", "film.mp4")
+	mentions(t, page, "#storage", "With one node, there are no copies")
+	do(t, page, "see the result", to("everything"), visible(in("film_converted.webm", "play")))
 	do(t, page, "share", click(in("film_converted.webm", "more")), click(of("share")),
 		visible("#share-create"), click("#share-create"),
-		visible("#share-link"))
+		visible("#share-link"), visible("#share-dialog [data-loopback]"))
 	kept := eval[string](t, page, `document.cookie + JSON.stringify(localStorage) + JSON.stringify(sessionStorage)`)
 	if strings.Contains(kept, "eyJ") {
 		t.Errorf("scripts of the page can read a token: %s", kept)

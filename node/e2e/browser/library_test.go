@@ -92,6 +92,7 @@ func usable(t *testing.T, page context.Context, where string) {
 	if err != nil || len(found) > 0 {
 		t.Errorf("%s: %q, %v, want none", where, found, err)
 	}
+	wellFormed(t, page, where)
 }
 
 // TestLibraryInABrowser plays an album, changes tags, makes playlists, and looks

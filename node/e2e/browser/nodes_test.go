@@ -37,6 +37,7 @@ func TestDrainInABrowser(t *testing.T) {
 	looksAfterPeople(t, page, m.Node(0))
 	readsALog(t, page, m.Node(0))
 	speaksSpanish(t, page)
+	visitsEveryPage(t, page)
 	row := fmt.Sprintf(`#node-cards [data-node=%q] `, m.Node(1).Name())
 	press := func(action string) chromedp.CSS { return chromedp.CSS(row + fmt.Sprintf(`[data-action=%q]`, action)) }
 	becomes := func(want httpapi.Draining) {

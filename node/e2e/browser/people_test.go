@@ -36,6 +36,7 @@ func looksAfterPeople(t *testing.T, page context.Context, nd *nodetest.Node) {
 
 	do(t, page, "invite bob", to("people"), click("#people-invite"), typed("#sheet-note", "Bob"), click(confirm), visible("#one-time-link"))
 	invitation := value("#one-time-link")
+	mentions(t, page, "#sheet [data-loopback]", "only on this computer")
 	do(t, page, "it is listed", close, visible("[data-invitation]"))
 	signOut()
 	eval[bool](t, page, fmt.Sprintf(`location.hash = new URL(%q).hash, true`, invitation)) // as who pastes it into the open page

@@ -139,6 +139,8 @@ func TestModulesInABrowser(t *testing.T) {
 	t.Run("queue", func(t *testing.T) { tryQueue(t, page) })
 	t.Run("menus", func(t *testing.T) { tryMenus(t, page) })
 	t.Run("an album", func(t *testing.T) { tryAlbum(t, page) })
+	t.Run("loopback", func(t *testing.T) { tryLoopback(t, page) })
+	t.Run("checks", func(t *testing.T) { tryChecks(t, page) })
 	t.Run("history", func(t *testing.T) { tryHistory(t, page) })
 	t.Run("loading", func(t *testing.T) { tryLoading(t, page) })
 }

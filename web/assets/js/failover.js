@@ -66,8 +66,8 @@ export function keepNodes(addresses) {
   return others.length > 0;
 }
 
-/** @param {string} origin @param {string} path */
-async function answers(origin, path) {
+/** Whether a node answers a request for a path in time. @param {string} origin @param {string} path */
+export async function answers(origin, path) {
   try {
     return (await fetch(origin + path, { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(limit) })).ok;
   } catch {

@@ -9,6 +9,7 @@ import { h } from '../../vendor/preact/preact.js';
 import { signal } from '../../vendor/preact/signals.js';
 import { calm } from '../channel.js';
 import { Button, icon } from '../ui/components.js';
+import { FileButton } from '../ui/filebutton.js';
 import { openConvert } from './convert.js';
 import { formatText, kindOf, known, learn, purposeText } from './formats.js';
 import { toast } from '../ui/frame.js';
@@ -117,7 +118,7 @@ export function Tray() {
   return h('section', { id: 'tray', class: 'tray', 'aria-label': t('tray.drop') },
     h('div', { class: 'tray-drop' }, icon('upload'),
       h('div', null, h('strong', null, t('tray.drop')), h('p', { class: 'muted' }, t('tray.hint'))),
-      h('label', { class: `button ${all.length ? '' : 'primary'}`, for: 'file-input' }, t('tray.pick'))),
+      h(FileButton, { input: 'file-input', class: all.length ? '' : 'primary' }, t('tray.pick'))),
     all.length > 0 && h('ul', { class: 'tray-files' }, all.slice(0, listed).map((slot) => h(File, { key: slot.upload.key, slot })),
       all.length > listed && h('li', { class: 'muted' }, tn('tray.others', all.length - listed))),
     waiting.length > 0 && h(Targets, { waiting }));

@@ -12,7 +12,7 @@ import { byId } from '../ui/dom.js';
 import { dateTime, decimal } from '../format.js';
 import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
-import { Secret } from '../settings/people.js';
+import { Secret } from '../ui/secret.js';
 import { usePolled } from '../polled.js';
 import { user } from '../state.js';
 

@@ -8,12 +8,14 @@ import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { signal, useSignal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
-import { Button, Checkbox, icon, Line, Select } from '../ui/components.js';
+import { Button, Checkbox, Line, Select } from '../ui/components.js';
 import { openSheet } from '../ui/dialog.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { AddMachineButton } from '../machines/joincodes.js';
-import { LinkNotes, Secret } from '../settings/people.js';
+import { LinkNotes } from '../settings/people.js';
+import { FileButton } from '../ui/filebutton.js';
+import { Secret } from '../ui/secret.js';
 import { remember, remembered } from '../prefs.js';
 import { addressOf, go } from '../router.js';
 import { setUp } from '../session.js';
@@ -52,7 +54,7 @@ function Media() {
   useEffect(() => { if (isUploading && !wasUploading.peek()) next(); }, [isUploading]);
   return h('div', { class: 'guide-actions' },
     h(Button, { id: 'guide-folder', icon: 'node', class: 'primary', run: () => addSource(next) }, t('guide.folder')),
-    h('label', { class: 'button', for: 'file-input' }, icon('upload', 'icon-small'), h('span', null, t('guide.upload'))));
+    h(FileButton, { input: 'file-input', icon: 'upload' }, t('guide.upload')));
 }
 
 function People() {

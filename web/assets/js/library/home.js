@@ -16,6 +16,7 @@ import { allOf, useHome } from './lists.js';
 import { pageOf, tag, titleOf, titleOfEpisode, wide } from '../media.js';
 import { contextMenu, MoreButton } from '../ui/menu.js';
 import { Button, Empty, icon } from '../ui/components.js';
+import { FileButton } from '../ui/filebutton.js';
 import { now } from '../player/queue.js';
 import { ShelfRow } from './shelf.js';
 import { addSource } from '../settings/sources.js';
@@ -128,8 +129,8 @@ const Welcome = () => h('div', { class: 'welcome', id: 'home-empty' },
   h('h2', null, t(onlyPlays.value ? 'home.emptyForViewers' : 'home.empty')),
   h('p', { class: 'muted' }, t(onlyPlays.value ? 'home.emptyForViewersHint' : 'home.emptyHint')),
   !onlyPlays.value && h('div', { class: 'welcome-actions' },
-    h('label', { class: 'button primary', for: 'file-input' }, icon('upload', 'icon-small'), h('span', null, t('upload.choose'))),
-    h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), h('span', null, t('upload.folder'))),
+    h(FileButton, { input: 'file-input', icon: 'upload', class: 'primary' }, t('upload.choose')),
+    h(FileButton, { input: 'folder-input', icon: 'folder' }, t('upload.folder')),
     user.value?.role === 'admin' && h(Button, { id: 'home-source', icon: 'node', run: addSource }, t('guide.folder'))));
 
 const kinds = ['films', 'series', 'albums'];

@@ -13,7 +13,8 @@ import { openSheet } from '../ui/dialog.js';
 import { byId } from '../ui/dom.js';
 import { dateTime, hour, listed } from '../format.js';
 import { t, tn } from '../i18n.js';
-import { Secret } from '../settings/people.js';
+import { isLoopback } from '../sharing/loopback.js';
+import { Secret } from '../ui/secret.js';
 
 /** @typedef {{id: string, by?: string, uses: number, expires_at: string, convert_only?: boolean}} JoinCode */
 /** @typedef {JoinCode & {code: string, addresses?: string[]}} NewCode */
@@ -126,9 +127,6 @@ const KindChoice = ({ model }) => h('div', { class: 'join-kinds', id: 'join-kind
   kinds.map((kind) => h('label', { key: kind, class: 'node-row' },
     h('input', { type: 'radio', name: 'kind', value: kind, checked: kind === model.kind.value, onChange: () => { model.kind.value = kind; } }),
     h('span', { class: 'grow' }, h('span', { class: 'name' }, t('join.kind.' + kind)), h('span', { class: 'small muted' }, t(`join.kind.${kind}.hint`))))));
-
-/** @param {string} address host:port, or a URL in a convert-only code */
-const isLoopback = (address) => /^(https?:\/\/)?(127\.|\[::1\]|localhost(:|$))/.test(address);
 
 /** How to start a node with a new code. @param {{created: NewCode, number: number}} props number: of the next node */
 function Instructions({ created, number }) {

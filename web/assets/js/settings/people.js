@@ -6,8 +6,10 @@
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
-import { signal, useSignal } from '../../vendor/preact/signals.js';
+import { signal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
+import { ForOtherDevices } from '../sharing/loopback.js';
+import { Secret } from '../ui/secret.js';
 import { openAgeLimit } from './agelimit.js';
 import { view } from '../router.js';
 import { Audit, loadAudit, showAuditOf } from './audit.js';
@@ -325,29 +327,5 @@ const showLink = (title, name, link, what) =>
 /** How long and for whom a link works. @param {{link: Link}} props */
 export const LinkNotes = ({ link: { url, expires_at: end, people: times = 1 } }) => [
   h('p', { key: 'until', class: 'small muted' }, tn('people.link.until', times, { date: dateTime(end) })),
-  /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname) && h('p', { key: 'local', class: 'notice warn' }, t('people.link.local')),
+  h(ForOtherDevices, { key: 'local', link: url, id: 'one-time-other' }),
 ];
-
-/**
- * A text to be copied, which is shown once.
- * @param {{value: string, id: string, label?: string}} props
- */
-export function Secret({ value, id, label = t('share.link') }) {
-  const word = useSignal('share.copy');
-  const copy = async () => {
-    const field = /** @type {HTMLInputElement} */ (document.getElementById(id));
-    try {
-      await navigator.clipboard.writeText(value);
-      word.value = 'share.copied';
-    } catch { // plain HTTP has no Clipboard API
-      field.select();
-      word.value = document.execCommand('copy') ? 'share.copied' : 'share.copyByHand';
-    }
-  };
-  return h('div', { class: 'share-row' },
-    h('input', {
-      class: 'input', id, readOnly: true, value, 'aria-label': label,
-      onFocus: (/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select(),
-    }),
-    h(Button, { icon: 'copy', run: copy }, t(word.value)));
-}

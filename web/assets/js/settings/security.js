@@ -13,7 +13,8 @@ import { ago, date } from '../format.js';
 import { attempt, toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
 import { Button, Line, Part } from '../ui/components.js';
-import { Secret } from './people.js';
+import { ForOtherDevices } from '../sharing/loopback.js';
+import { Secret } from '../ui/secret.js';
 import { Qr } from '../ui/qr.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { prepare } from '../failoversetup.js';
@@ -185,6 +186,7 @@ const addApp = () => openSheet({
     setTimeout(() => openSheet({ title: t('apps.add'), name: made.name, children: [
       h('p', { key: 'text' }, t('apps.text')),
       h(ToType, { key: 'server', id: 'app-server', value: api.apiOrigin || location.origin, label: t('apps.server') }),
+      h(ForOtherDevices, { key: 'local', link: api.apiOrigin, id: 'app-other' }),
       h(ToType, { key: 'webdav', id: 'app-webdav', value: `${api.apiOrigin || location.origin}/dav/`, label: t('apps.webdav') }),
       h(ToType, { key: 'user', id: 'app-user', value: made.username, label: t('auth.user') }),
       h(ToType, { key: 'password', id: 'app-password', value: made.app_password, label: t('auth.pass') }),

@@ -11,7 +11,7 @@ import * as api from '../api.js';
 import { channel } from '../channel.js';
 import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
-import { Qr } from '../ui/qr.js';
+import { ForOtherDevices } from './loopback.js';
 import { Field, openSheet } from '../ui/dialog.js';
 
 /**
@@ -154,7 +154,7 @@ function Address({ id, label, copy: text, address, main = false }) {
 /** The new link's URL, which is shown only once, and its podcast feed URL. @param {{address: string, feed?: string}} props */
 export const Made = ({ address, feed }) => [
   h(Address, { key: 'address', id: 'link', label: t('share.link'), copy: t('share.copy'), address, main: true }),
-  h(Qr, { key: 'qr', text: address, label: t('links.qr') }),
+  h(ForOtherDevices, { key: 'qr', link: address, id: 'link-other', qr: true }),
   feed && h(Address, { key: 'feed', id: 'feed', label: t('links.feed'), copy: t('links.feed.copy'), address: feed }),
   feed && h('p', { key: 'about', class: 'muted small' }, t('links.feed.hint')),
   h('p', { key: 'once', class: 'muted small' }, t('links.once')),

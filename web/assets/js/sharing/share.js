@@ -7,7 +7,7 @@ import { dateTime } from '../format.js';
 import { busy, toast } from '../ui/frame.js';
 import { onLanguage, t, tn } from '../i18n.js';
 import { makeLink } from './linkform.js';
-import { Qr } from '../ui/qr.js';
+import { ForOtherDevices } from './loopback.js';
 
 const longest = 7 * 24 * 60; // minutes
 
@@ -78,7 +78,7 @@ async function create() {
     const answer = await api.share(item.id, minutes);
     byId('share-file').value = new URL(answer.url, api.apiOrigin).href;
     byId('share-link').value = new URL(answer.page, api.apiOrigin).href;
-    render(draw(Qr, { text: byId('share-link').value, label: t('links.qr') }), byId('share-qr'));
+    render(draw(ForOtherDevices, { link: byId('share-link').value, id: 'share-other', qr: true }), byId('share-qr'));
     minutesMade = answer.expires_in_min ?? minutes;
     byId('share-result').hidden = false;
     label();

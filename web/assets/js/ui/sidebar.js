@@ -11,6 +11,7 @@ import { active, jobs } from '../conversions/jobs.js';
 import { allOf, useMedia } from '../library/lists.js';
 import { groupHere, here, isInSettings, linkTo, pagesOf, settingsGroups, showsMesh } from '../pages.js';
 import { icon } from './components.js';
+import { FileButton } from './filebutton.js';
 import { place, shown } from '../library/libraryroute.js';
 import { alone, onlyPlays, uploading, user } from '../state.js';
 import { trash } from '../library/trash.js';
@@ -131,8 +132,8 @@ export function Sections() {
     isInSettings.value && h('div', { key: 'all', class: `settings-nav ${isTop ? 'top' : ''}` },
       h('p', { class: 'page-title' }, t('settings.title')),
       user.value && !onlyPlays.value && h('div', { class: 'for-phones settings-add' }, // where there is no side bar
-        h('label', { class: 'button primary', for: 'file-input' }, icon('upload', 'icon-small'), t('upload.choose')),
-        h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), t('upload.folder'))),
+        h(FileButton, { input: 'file-input', icon: 'upload', class: 'primary' }, t('upload.choose')),
+        h(FileButton, { input: 'folder-input', icon: 'folder' }, t('upload.folder'))),
       h(SettingsGroup, { group: 'yours', look: 'for-phones' }),
       h(SettingsGroup, { group: 'mesh', look: showsMesh.value ? 'for-phones' : '' }),
       settingsGroups.map((one) => h(SettingsGroup, { key: one, group: one }))),
