@@ -25,6 +25,8 @@ type meshWork struct {
 type nodeWork struct {
 	bytes float64 // of the sources
 	busy  periods
+
+	took, computed float64 // seconds of its tasks, and those in which they had a processor
 }
 
 func (w *meshWork) add(job api.Job) {
@@ -41,13 +43,15 @@ func (w *meshWork) add(job api.Job) {
 	for _, t := range tasks {
 		node := cmp.Or(w.nodes[t.Node], &nodeWork{})
 		node.bytes += float64(job.InputSize) * cmp.Or(t.Length, 1) / length
+		node.took, node.computed = node.took+t.Took, node.computed+min(t.Took, cmp.Or(t.CPU, t.Took))
 		node.busy.add(t.AssignedAt, t.FinishedAt)
 		w.busy.add(t.AssignedAt, t.FinishedAt)
 		w.nodes[t.Node] = node
 	}
 }
 
-// saved returns how many seconds longer the node that converted most would have needed alone.
+// saved returns how many seconds longer the node that converted most would have needed alone. It leaves out the time
+// that its tasks waited, because nodes on one machine take the processors from each other.
 func (w *meshWork) saved() float64 {
 	if w.jobs < 2 {
 		return w.first
@@ -59,10 +63,10 @@ func (w *meshWork) saved() float64 {
 			most = *node
 		}
 	}
-	if most.bytes == 0 {
+	if most.bytes == 0 || most.took == 0 {
 		return 0
 	}
-	return max(0, most.busy.seconds()*bytes/most.bytes-w.busy.seconds())
+	return max(0, most.busy.seconds()*most.computed/most.took*bytes/most.bytes-w.busy.seconds())
 }
 
 // periods are sorted times that do not overlap.

@@ -130,7 +130,7 @@ func (s *state) work(n *node) string {
 	if len(tasks) == 0 {
 		return ""
 	}
-	return screen.Work{Tasks: tasks, Name: s.taskName(tasks[0]), Down: n.down()}.Text(time.Now())
+	return screen.Work{Tasks: tasks, Name: s.taskName(tasks[0]), Down: n.down()}.Text(time.Now(), screen.TaskWidth)
 }
 
 func (s *state) keyLine(width int) string {

@@ -31,7 +31,7 @@ func (b *Board) convertedBytes() float64 {
 // batchTimeLeft assumes that the rest goes as fast as all so far, with its transfers.
 func (b *Board) batchTimeLeft(now time.Time) string {
 	converted := b.convertedBytes()
-	if converted <= 0 {
+	if converted <= 0.02*float64(b.Batch.Bytes) { // too early to tell
 		return ""
 	}
 	seconds := now.Sub(b.Batch.Began).Seconds() * (float64(b.Batch.Bytes) - converted) / converted

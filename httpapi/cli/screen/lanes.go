@@ -199,9 +199,10 @@ func (b *Board) laneTable(now time.Time, width, height int) []string {
 		shown = slices.DeleteFunc(slices.Clone(shown), func(l *lane) bool { return !slices.Contains(kept, l) })
 		header = Styled(Dim, fmt.Sprintf("WORKING ON (+%s)", Count(hidden, "node")))
 	}
-	nameWidth := len("NODE")
+	nameWidth, taskWidth := len("NODE"), TaskWidth
 	for _, l := range shown {
 		nameWidth = max(nameWidth, widthOf(shorten(l.name, min(16, width/4))))
+		taskWidth = max(taskWidth, widthOf(work[l].title()))
 	}
 	row := func(symbol, name, state, done, text string) string {
 		if width < narrow {
@@ -215,7 +216,7 @@ func (b *Board) laneTable(now time.Time, width, height int) []string {
 		if w := work[l]; len(w.Tasks) > 0 && width < narrow {
 			text = w.title()
 		} else if len(w.Tasks) > 0 {
-			text = w.Text(now)
+			text = w.Text(now, taskWidth)
 		} else if text == "" && !l.isDown() && l.status.Tasks > 0 && now.Sub(l.busy) > stale { // its count of tasks lags behind
 			text = Styled(Dim, "other jobs")
 		}

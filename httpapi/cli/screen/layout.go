@@ -134,7 +134,7 @@ func (b *Board) activity(f *File) string {
 	switch {
 	case len(phrases) > 0:
 		return list(phrases...)
-	case f.job.ID == "":
+	case f.job.ID == "" && !f.Upload.begun():
 		return "reading"
 	case f.job.Status == api.Completed:
 		return "saving"
@@ -155,7 +155,7 @@ func (b *Board) segmentLines(f *File, width int) []string {
 func (b *Board) fileRows(now time.Time, width int) (lines []string) {
 	shown, nameWidth := b.files[:min(len(b.files), mostFiles)], 0
 	for _, f := range shown {
-		nameWidth = max(nameWidth, widthOf(shorten(f.name, min(32, width/4))))
+		nameWidth = max(nameWidth, widthOf(shorten(f.name, min(32, max(width/4, width-52)))))
 	}
 	for _, f := range shown {
 		bar := Bar(f.job.Progress, 10) + " "

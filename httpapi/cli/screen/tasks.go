@@ -87,12 +87,16 @@ type Work struct {
 	Down  bool       // the node is down, and the mesh has not given its tasks to others yet
 }
 
+// TaskWidth is the number of columns that the name of a task usually needs.
+const TaskWidth = 13
+
 // Text returns the first task with its progress, and the number of the others.
-func (w Work) Text(now time.Time) string {
+func (w Work) Text(now time.Time, nameWidth int) string {
+	title := pad(w.title(), nameWidth)
 	if w.Down {
-		return pad(w.title(), 13) + " " + Styled(Red, "interrupted")
+		return title + " " + Styled(Red, "interrupted")
 	}
-	return fmt.Sprintf("%s %s %.0f s", pad(w.title(), 13), Bar(w.Tasks[0].Progress, 10), max(0, now.Sub(w.Tasks[0].AssignedAt).Seconds()))
+	return fmt.Sprintf("%s %s %.0f s", title, Bar(w.Tasks[0].Progress, 10), max(0, now.Sub(w.Tasks[0].AssignedAt).Seconds()))
 }
 
 func (w Work) title() string {
