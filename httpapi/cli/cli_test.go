@@ -405,8 +405,8 @@ func TestCanceledJob(t *testing.T) {
 	if out := s.ok("retry", asked.JobID); out != "retried "+asked.JobID+"\n" {
 		t.Errorf("retry: %q, want %q", out, "retried "+asked.JobID+"\n")
 	}
-	if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%"; !strings.Contains(out, want) {
-		t.Errorf("job --watch: %q, want %q in it", out, want)
+	if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%\n"; !strings.HasSuffix(out, want) || strings.Contains(out, "\x1b") {
+		t.Errorf("job --watch: %q, want plain lines that end with %q", out, want)
 	}
 	s.fails(exitFailed, "failed or was canceled", "retry", asked.JobID)
 	s.fails(exitNotFound, "no job with that id", "cancel", "NOSUCHJOB")

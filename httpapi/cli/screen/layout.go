@@ -134,7 +134,7 @@ func (b *Board) activity(f *File) string {
 	switch {
 	case len(phrases) > 0:
 		return list(phrases...)
-	case f.job.ID == "" && !f.Upload.begun():
+	case f.isBeingRead():
 		return "reading"
 	case f.job.Status == api.Completed:
 		return "saving"

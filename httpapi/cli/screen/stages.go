@@ -48,18 +48,24 @@ func (b *Board) stages(f *File) []stage {
 	if len(all) == 0 && f.job.Status != api.Completed {
 		all = []stage{{name: "Convert"}}
 	}
-	if !b.Transfers {
-		return all
+	if b.Transfers {
+		upload := f.Upload.stage("Upload")
+		if !f.Upload.begun() && f.job.ID != "" {
+			upload = stage{"Upload", done, 100, "already in the mesh"}
+		}
+		all = slices.Insert(all, 0, upload)
 	}
-	upload := f.Upload.stage("Upload")
-	if !f.Upload.begun() && f.job.ID != "" {
-		upload = stage{"Upload", done, 100, "the mesh has the file"}
+	if b.Transfers && !f.job.Estimate {
+		all = append(all, f.Download.stage("Download"))
 	}
-	if all = append([]stage{upload}, all...); f.job.Estimate {
-		return all
+	if f.isBeingRead() {
+		all[0].detail = "reading the file"
 	}
-	return append(all, f.Download.stage("Download"))
+	return all
 }
+
+// isBeingRead reports whether the command still compares the file with those of the mesh, or examines it.
+func (f *File) isBeingRead() bool { return f.job.ID == "" && !f.Upload.begun() }
 
 func taskStage(name string, tasks []api.Task) stage {
 	s := stage{name: name}
