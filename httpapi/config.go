@@ -64,6 +64,10 @@ type Config struct {
 
 	PlanConversion func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error) // nil: there are no dry runs
 
+	// Without these two, there are no previews or quick estimates.
+	PreviewConversion  func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
+	EstimateConversion func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
+
 	// Without these three, there are no presets or rules.
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error

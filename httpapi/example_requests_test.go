@@ -192,6 +192,9 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 		r.Upgrade()
 		replace(":id", r.Put("ana", "Sea S01E01.mp4", "film").SeriesID)
 		q.Body = api.SeriesChange{AgeRating: new("12")}
+	case rt.Path == "/convert/preview" || rt.Path == "/convert/estimate":
+		r.Put("ana", "film.mkv", "film")
+		q.Body = api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4"}
 	case rt.Path != "/convert" && rt.Path != "/convert/plan" && aMusicRequest(r, rt, &q):
 	case strings.Contains(rt.Path, ":ref") || rt.Path == "/convert" || rt.Path == "/convert/plan":
 		if rt.Path == "/media/:ref/words" {

@@ -52,6 +52,8 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Ready:       cfg.Mesh.Ready,
 		Nodes:       cfg.Mesh.Nodes,
 		Plan:        cfg.PlanConversion,
+		Preview:     cfg.PreviewConversion,
+		Estimate:    cfg.EstimateConversion,
 		AsPreset:    cfg.AsPreset,
 		CheckRule:   cfg.CheckRule,
 		PreviewRule: cfg.PreviewRule,

@@ -86,6 +86,7 @@ func TestRights(t *testing.T) {
 		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied},
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none}, "POST /convert/plan": {signIn, ok, none, none},
+		"POST /convert/preview": {signIn, ok, none, none}, "POST /convert/estimate": {signIn, ok, none, none},
 		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users,
 		"GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned,
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
@@ -149,6 +150,7 @@ func TestRights(t *testing.T) {
 		"DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
 		"POST /presets", "DELETE /presets/:name", "POST /rules", "POST /rule-previews", "PATCH /rules/:id", "DELETE /rules/:id", "POST /rules/:id/retry",
 		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
+		"POST /convert/preview", "POST /convert/estimate",
 		"POST /convert/check", "POST /convert/plan", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied

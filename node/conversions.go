@@ -25,6 +25,7 @@ func Conversions() httpapi.Conversions {
 	for _, o := range spec.AllOptions() {
 		all.Options = append(all.Options, httpapi.OptionText{
 			Name: o.Name, Type: o.Type, Group: o.Group, Label: o.Label, Hint: o.Hint, Unit: o.Unit, Example: cmp.Or(o.Example, o.Default), Meaning: o.Meaning,
+			Conflicts: spec.Conflicts(o.Name),
 		})
 	}
 	for _, p := range spec.Purposes() {

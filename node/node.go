@@ -407,6 +407,7 @@ func (n *Node) openWork() error {
 	n.planner = convert.New(convert.Config{
 		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder, Fits: n.resultFits,
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
+		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
 	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: lib.Arriving,
@@ -478,11 +479,13 @@ func (n *Node) openAPI() error {
 		Logger:   n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		CheckConversion: convert.CheckConversion,
-		PlanConversion:  n.planner.DryRun,
-		AsPreset:        n.planner.AsPreset,
-		CheckRule:       convert.CheckRule,
-		PreviewRule:     n.previewRule,
+		CheckConversion:    convert.CheckConversion,
+		PlanConversion:     n.planner.DryRun,
+		PreviewConversion:  n.planner.Preview,
+		EstimateConversion: n.planner.QuickEstimate,
+		AsPreset:           n.planner.AsPreset,
+		CheckRule:          convert.CheckRule,
+		PreviewRule:        n.previewRule,
 
 		State:          n.queue,
 		Proposer:       n.queue,

@@ -301,4 +301,6 @@ type OptionText struct {
 	Unit    string            `json:"unit,omitempty"`    // unit of a numeric value
 	Example string            `json:"example"`           // an example value
 	Meaning map[string]string `json:"meaning,omitempty"` // explanations of values that are not obvious
+
+	Conflicts []string `json:"conflicts,omitempty"` // options that cannot be set together with it
 }

@@ -16,11 +16,18 @@ type ConversionPlan struct {
 	Notes        []JobNote       `json:"note_details,omitempty"` // what is sure to be lost or changed
 	Segments     int             `json:"segments"`               // with the nodes that run now; 0: it is converted in one piece
 	Whole        string          `json:"whole_reason,omitempty"` // why a video is not split
+
+	InputSize    int64   `json:"input_size_bytes,omitzero"`
+	InputSeconds float64 `json:"input_seconds,omitzero"`
+	FindsCRF     bool    `json:"finds_crf,omitempty"` // the CRF follows from a target quality, a size or a bit rate
 }
 
 // PlannedTrack is a track of the input, and what would happen to it.
 type PlannedTrack struct {
-	Type       string      `json:"type"` // video, audio, subtitle, cover, attachment or data
+	Type       string      `json:"type"`            // video, audio, subtitle, cover, attachment or data
+	Number     int         `json:"number,omitzero"` // of an audio or subtitle track, for the options audio, subtitle and burn_subtitles
+	Default    bool        `json:"default,omitempty"`
+	Forced     bool        `json:"forced,omitempty"`
 	Language   string      `json:"language,omitempty"`
 	Title      string      `json:"title,omitempty"`
 	Source     TrackFormat `json:"source"`
@@ -46,4 +53,37 @@ func (c *Client) PlanConversion(ctx context.Context, ask ConvertRequest) (Conver
 	var planned ConversionPlan
 	err := c.call(ctx, http.MethodPost, "/convert/plan", ask, &planned)
 	return planned, err
+}
+
+// PreviewQuery says which frame a Preview shows.
+type PreviewQuery struct {
+	At        *float64 // seconds; nil: a frame that is quick to reach
+	CRF       float64  // for a conversion that finds its CRF; 0: a guess
+	Thumbnail bool     // only a small picture of the original, at the keyframe before At
+}
+
+// Preview has the same frame of a video before and after a conversion.
+type Preview struct {
+	At       float64    `json:"at_seconds"`
+	Original Picture    `json:"original"`
+	Result   Picture    `json:"result,omitzero"` // missing if the video is copied or left out
+	Crop     [4]float64 `json:"crop"`            // shares of the original that the result lacks: top, bottom, left and right
+	CRF      float64    `json:"crf,omitzero"`    // of the sample
+
+	SubtitlesHidden bool `json:"subtitles_hidden,omitempty"` // those to burn in are not shown, because finding them means reading a large file
+}
+
+// Picture is a frame in square pixels and without HDR.
+type Picture struct {
+	Type   string `json:"type"` // image/png or image/jpeg
+	Width  int    `json:"width"`
+	Height int    `json:"height"`
+	Data   []byte `json:"data"` // the file in Base64
+}
+
+// QuickEstimate is the prediction for a conversion after some samples.
+type QuickEstimate struct {
+	Expected Expected `json:"expected"`
+	Machines int      `json:"machines"`       // that would share the work
+	Next     string   `json:"next,omitempty"` // the cursor for a better estimate; missing if this is the last
 }

@@ -104,6 +104,13 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 				Action: "encode", Reason: "other_codec", ReasonText: "the output has another codec",
 			}}}, nil
 		},
+		PreviewConversion: func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error) {
+			picture := api.Picture{Type: "image/png", Width: 1920, Height: 1080, Data: []byte("\x89PNG")}
+			return api.Preview{At: 90, Original: picture, Result: picture, CRF: 28}, nil
+		},
+		EstimateConversion: func(context.Context, state.Media, state.Conversion, string) (api.QuickEstimate, error) {
+			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
+		},
 		CheckRule: func(*state.ConversionRule) error { return nil },
 		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {
 			return api.RulePreview{Files: 12, InputBytes: 48e9, Bytes: 9e9, Seconds: 5400}

@@ -29,6 +29,8 @@ type Server struct {
 	AudioBytes  func(*state.Job) int64
 	Nodes       func() []api.NodeStatus
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
+	Preview     func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
+	Estimate    func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
@@ -182,6 +184,40 @@ func (s *Server) Routes() endpoint.Group {
 				More:  "Takes the same request as `/convert`, with one file and one output, and queues nothing.",
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3"},
 				Gives: api.ConversionPlan{},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/convert/preview",
+			Right:  auth.User,
+			Scope:  auth.Convert,
+			Handle: s.handle(call.previewConversion),
+			Doc: doc{
+				ID:   "previewConversion",
+				Text: "Compare a frame before and after a conversion",
+				More: "Takes the same request as `/convert/plan`, and encodes a second of video. A token also needs the scope `read`.",
+				With: with{
+					openapi.Query("at", "Seconds from the start of the input", 0.0),
+					openapi.Query("crf", "If the plan has `finds_crf`: the CRF from `/convert/estimate`", 0.0),
+					openapi.Query("thumbnail", "`true`: only a small picture of the original, at the keyframe before `at`", ""),
+				},
+				Takes: api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4", Options: json.RawMessage(`{"crf":28}`)},
+				Gives: api.Preview{},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/convert/estimate",
+			Right:  auth.User,
+			Scope:  auth.Convert,
+			Handle: s.handle(call.estimateConversion),
+			Doc: doc{
+				ID:    "estimateConversion",
+				Text:  "Estimate the size and the time of a conversion",
+				More:  "Takes the same request as `/convert/plan`, and encodes a few short samples. Repeat it with `next` to add more.",
+				With:  with{endpoint.CursorParam},
+				Takes: api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4", Options: json.RawMessage(`{"crf":28}`)},
+				Gives: api.QuickEstimate{},
 			},
 		},
 		{

@@ -20,6 +20,7 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
 	"malla/node/ingest"
 	"malla/node/media"
 )
@@ -36,6 +37,7 @@ type Config struct {
 	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
 	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
 	OwnSlots func() int      // that of this node; nil if unknown
+	Threads  int             // that a preview may use
 
 	// Fits returns an error if there is no disk space for a temporary result of at least that size, and for its parts. It may be nil.
 	Fits func(input blobs.Ref, result, parts int64) error
@@ -45,16 +47,22 @@ type Config struct {
 }
 
 // A Planner turns requests into jobs. It is safe for concurrent use.
-type Planner struct{ cfg Config }
+type Planner struct {
+	cfg Config
+
+	previewing, estimating chan struct{} // semaphores
+}
 
 // New returns a Planner.
-func New(cfg Config) *Planner { return &Planner{cfg} }
+func New(cfg Config) *Planner {
+	return &Planner{cfg: cfg, previewing: make(chan struct{}, maxPreviews), estimating: make(chan struct{}, 1)}
+}
 
 // Convert queues a conversion of the item. An unusable format, option or input is rejected
 // immediately, with an error that names the field. It returns the job and the log index at which
 // the job is visible. If the mesh already has the output, the job is done at once.
 func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error) {
-	d, err := p.prepare(ctx, &item, ask)
+	d, err := p.prepare(ctx, &item, ask, ffmpeg.Watched)
 	if err != nil {
 		return state.Job{}, 0, err
 	}
@@ -128,8 +136,8 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 	return job, made.Index, nil
 }
 
-// prepare makes all decisions about a request, but adds no job. It turns the item into the job's input.
-func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conversion) (*draft, error) {
+// prepare makes all decisions about a request, but adds no job. It turns the item into the job's input. u is for looking at the input.
+func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conversion, u ffmpeg.Urgency) (*draft, error) {
 	if err := p.cfg.State.View().CheckIntact(item); err != nil {
 		return nil, err
 	}
@@ -140,6 +148,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, ingest.UserError(err)
 	}
+	d.urgency = u
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {

@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
 	"malla/node/ingest"
 	"malla/node/media"
 )
@@ -32,6 +33,8 @@ type draft struct {
 
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
+
+	urgency ffmpeg.Urgency // of looking at the input
 }
 
 // newDraft validates a conversion request. Its errors come from packages spec and plan.

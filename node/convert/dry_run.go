@@ -7,16 +7,18 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
 )
 
 // DryRun returns what [Planner.Convert] would do, or its error, without adding a job. It may record the item's index.
 func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conversion) (api.ConversionPlan, error) {
 	ask.Estimate = false
-	d, err := p.prepare(ctx, &item, ask)
+	d, err := p.prepare(ctx, &item, ask, ffmpeg.Film)
 	if err != nil {
 		return api.ConversionPlan{}, err
 	}
-	shown := api.ConversionPlan{OutputFormat: d.plan.Format.Name, Whole: d.whole}
+	shown := api.ConversionPlan{OutputFormat: d.plan.Format.Name, Whole: d.whole, InputSize: item.Size(), InputSeconds: d.plan.Input.Duration}
+	shown.FindsCRF = d.plan.EncodesVideo() && d.plan.FindsCRF()
 	for _, track := range d.plan.Tracks {
 		shown.Tracks = append(shown.Tracks, shownTrack(d.plan, track))
 	}
@@ -34,7 +36,8 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 
 func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 	shown := api.PlannedTrack{
-		Type: t.Kind(), Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
+		Type: t.Kind(), Number: p.Number(t), Default: t.Default, Forced: t.Forced,
+		Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
 		Action: string(t.Action), Reason: t.Reason.Code, ReasonText: t.Reason.Text,
 	}
 	shown.Source.Width, shown.Source.Height = t.Size()

@@ -65,7 +65,7 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 	}
 	return p.cfg.Inputs.WithFramesAt(ctx, item, times, func(path string) error {
 		cropped, err := p.cfg.Encoder.FindBars(ctx,
-			encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: ffmpeg.Watched}, Request: d.plan.Request})
+			encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: d.urgency}, Request: d.plan.Request})
 		d.plan = d.plan.With(cropped)
 		return err
 	})
@@ -78,7 +78,7 @@ func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft)
 		return nil, nil
 	}
 	err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
-		files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: ffmpeg.Watched}
+		files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: d.urgency}
 		found, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
 		d.plan, notes = d.plan.With(found), seen
 		return err

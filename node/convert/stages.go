@@ -86,22 +86,29 @@ func (d *draft) planBudget(encode draft, samples []plan.Sample) {
 func (p *Planner) planEstimate(d *draft, samples []plan.Sample) {
 	last := d.task(state.Estimate, "", 1)
 	switch {
-	case d.plan.SearchesCRF() || d.plan.SharesBits():
+	case d.plan.FindsCRF():
 		last.Stage = plan.SearchRounds
 	case len(samples) > 0:
 		last.Stage = 1
 	}
-	if p.cfg.Slots != nil && !d.plan.UsesHardware() {
-		for _, n := range p.cfg.Slots() {
-			if d.whole == "" {
-				last.Slots += n
-			}
-			last.Slots = max(last.Slots, n)
-		}
-	}
+	last.Slots, _ = p.usableSlots(d)
 	d.addSamples(samples, 0, last.Stage, 1)
 	d.tasks = append(d.tasks, last)
 	d.recipe += " estimate" // it neither reuses nor resumes a conversion
+}
+
+// usableSlots returns how many slots of how many machines can work on a conversion. Both are 0 if that is unknown.
+func (p *Planner) usableSlots(d *draft) (slots, machines int) {
+	if p.cfg.Slots == nil || d.plan.UsesHardware() {
+		return 0, 0
+	}
+	for _, n := range p.cfg.Slots() {
+		if d.whole == "" {
+			slots, machines = slots+n, machines+1
+		}
+		slots, machines = max(slots, n), max(machines, 1)
+	}
+	return slots, machines
 }
 
 // addSamples adds a round of the samples to each stage from first until before end. weight scales their cost.

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"errors"
 	"sort"
 
 	"malla/cluster/state"
@@ -43,20 +44,33 @@ func (l *Importer) WithFrames(ctx context.Context, item *state.Media, needs func
 	if spans == nil {
 		spans = []media.Span{{To: item.Content.Blob.Size}}
 	}
+	return l.WithSpans(ctx, item, spans, item.Content.Blob.Size, func(path string) error {
+		leave, err := l.acquire(ctx, l.indexing)
+		if err != nil {
+			return err
+		}
+		defer leave()
+		return use(path, x)
+	})
+}
+
+// ErrTooMuchToCopy is returned by [Importer.WithSpans].
+var ErrTooMuchToCopy = errors.New("too much of the file would have to be copied")
+
+// WithSpans calls use with a file that has at least these bytes of the item, unless more than most of them would have to be copied.
+func (l *Importer) WithSpans(ctx context.Context, item *state.Media, spans []media.Span, most int64, use func(path string) error) error {
 	in, err := l.open(ctx, item.Content.Blob)
 	if err != nil {
 		return err
 	}
 	defer in.drop()
-	for _, span := range media.JoinSpans(spans, item.Content.Blob.Size) {
+	if spans = media.JoinSpans(spans, item.Content.Blob.Size); !in.linked() && in.Lacks(spans...) > most {
+		return ErrTooMuchToCopy
+	}
+	for _, span := range spans {
 		if err := in.fill(span); err != nil {
 			return err
 		}
 	}
-	leave, err := l.acquire(ctx, l.indexing)
-	if err != nil {
-		return err
-	}
-	defer leave()
-	return use(in.Name(), x)
+	return use(in.Name())
 }

@@ -24,10 +24,11 @@ type Report struct {
 	// every new file needs.
 	Checking time.Duration
 
-	SSIM    float64       // of the video; 0: not measured
-	Score   float64       // likewise, in the metric of a target that is not SSIM
-	Scoring time.Duration // spent on measuring it; not part of Wall
-	Scenes  []plan.Scene  // of a segment with a CRF for each
+	SSIM       float64       // of the video; 0: not measured
+	Score      float64       // likewise, in the metric of a target that is not SSIM
+	Scoring    time.Duration // spent on measuring it; not part of Wall
+	ScoringCPU time.Duration // likewise; part of CPU
+	Scenes     []plan.Scene  // of a segment with a CRF for each
 
 	KeyBytes     int64               // size of the first frame, if the SSIM was measured
 	copiedSounds []int               // stream indexes

@@ -43,13 +43,23 @@ func (e *Encoder) encodeSample(ctx context.Context, a attempt, at plan.Sample, p
 	if err := a.validate(); err != nil {
 		return Report{}, err
 	}
+	work := passes{encoder: e, progress: (&risingProgress{to: progress}).report}
+	_, err = work.run(ctx, a.within(at))
+	return work.report, err
+}
+
+// within returns the attempt for the time range of a sample.
+func (a attempt) within(at plan.Sample) attempt {
 	a.plan.From, a.plan.To = ffmpeg.Micro(a.plan.From+at.Start), ffmpeg.Micro(a.plan.From+at.Start+at.Seconds)
 	if skip := a.plan.From - sampleLead; skip > 0 && a.Info.Container.IsMPEG() { // a sample need not start exactly
 		a.roughStart, a.plan.From, a.plan.To = ffmpeg.Micro(skip), sampleLead, ffmpeg.Micro(a.plan.To-skip)
 	}
-	work := passes{encoder: e, progress: (&risingProgress{to: progress}).report}
-	_, err = work.run(ctx, a)
-	return work.report, err
+	if a.Info.Container.IsMPEG() {
+		a.part.Start = ffmpeg.Micros(a.roughStart)
+	} else {
+		a.part.Start = ffmpeg.Micros(a.plan.From)
+	}
+	return a
 }
 
 const sampleLead = 10 // seconds of an MPEG stream that are decoded before a sample, to find a keyframe

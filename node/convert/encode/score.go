@@ -31,7 +31,7 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	m.Feeder, m.Args = referenceArgs(s.encoding.Args), scoreArgs(a, s.container, key)
 	scored, stderr, err := e.runner.Run(ctx, m, s.progress)
 	report.Scoring += scored.Wall
-	report.CPU += scored.CPU
+	report.CPU, report.ScoringCPU = report.CPU+scored.CPU, report.ScoringCPU+scored.CPU
 	if err == nil && strings.Contains(stderr, "[error]") && scored.Frames < report.Frames*9/10 {
 		return &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The encoder wrote a video that cannot be decoded. Choose other settings.", Log: scored.Log}
 	}

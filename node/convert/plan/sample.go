@@ -64,11 +64,15 @@ func timesRound(p Plan, round Measurement) float64 {
 // Samples spreads samples evenly over the video. x and all come from [Plan.Cuttable], and rate is as
 // for [Plan.Split]. It is pure.
 func (p Plan) Samples(x media.Index, all media.Segment, rate float64) []Sample {
-	seconds := p.videoSeconds()
-	if seconds <= 0 {
+	if p.videoSeconds() <= 0 {
 		return nil
 	}
 	count, share := sampling(p)
+	return p.spreadSamples(x, all, rate, count, share)
+}
+
+func (p Plan) spreadSamples(x media.Index, all media.Segment, rate, count, share float64) []Sample {
+	seconds := p.videoSeconds()
 	frames, cost := float64(all.To-all.From), costOf(p, rate).film
 	samples := make([]Sample, int(count))
 	for i := range samples {

@@ -49,6 +49,16 @@ func AllOptions() []Option {
 	return list
 }
 
+// Conflicts returns the options that cannot be set together with the named one.
+func Conflicts(name string) (names []string) {
+	for _, other := range optionTable {
+		if slices.Contains(other.conflicts, name) || slices.Contains(row(name).conflicts, other.Name) {
+			names = append(names, other.Name)
+		}
+	}
+	return names
+}
+
 // row returns the table row of an option, which must exist.
 func row(name string) *optionRow {
 	return &optionTable[slices.IndexFunc(optionTable, func(row optionRow) bool { return row.Name == name })]

@@ -151,10 +151,8 @@ func (o Options) contradicts(name string) bool {
 	if o.AudioCodec == CopyCodec && row(name).unaffected == videoOnly {
 		return true
 	}
-	for _, other := range optionTable {
-		if o.has(other.Name) && (slices.Contains(other.conflicts, name) || slices.Contains(row(name).conflicts, other.Name)) {
-			return true
-		}
+	if slices.ContainsFunc(Conflicts(name), o.has) {
+		return true
 	}
 	return name == "profile" && (o.CRF != nil && *o.CRF == 0 || o.VideoBitDepth == 10)
 }

@@ -1,0 +1,101 @@
+package convert
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+	"malla/node/ingest"
+	"malla/node/media"
+)
+
+// Previews and quick estimates encode samples on the node that is asked, and last as long as their request. So they
+// leave no job and no file behind.
+
+const (
+	maxSampleInput  = 1 << 30   // bytes that are copied for one request
+	maxSubtitleRead = 256 << 20 // bytes of an input in which samples look for subtitles
+)
+
+// beginSamples waits for a place, and plans a conversion. Call leave unless there is an error.
+func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *state.Media, ask state.Conversion) (_ *draft, leave func(), _ error) {
+	if p.cfg.Encoder == nil {
+		return nil, nil, state.Errorf(state.Conflict, "this node has no FFmpeg to encode samples: open the page of another node")
+	}
+	ask.Estimate = false
+	d, err := p.prepare(ctx, item, ask, ffmpeg.Film)
+	if err != nil {
+		return nil, nil, err
+	}
+	if d.arriving {
+		return nil, nil, errAwaitsUpload
+	}
+	select {
+	case places <- struct{}{}:
+		return d, func() { <-places }, nil
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
+	}
+}
+
+// withoutSlowSubtitles returns a plan that burns in no subtitles, if finding them would mean reading a large file.
+func withoutSlowSubtitles(asked plan.Plan) (_ plan.Plan, hidden bool) {
+	if !asked.Video.BurnsEmbeddedText() || asked.Input.Size <= maxSubtitleRead {
+		return asked, false
+	}
+	r := asked.WithoutCopying()
+	r.BurnSubtitles = ""
+	return asked.With(r), true
+}
+
+// withSamples calls use with a task whose input has the bytes of the samples. Files next to its output must be gone when use returns.
+func (p *Planner) withSamples(ctx context.Context, item *state.Media, d *draft, to plan.Plan, x media.Index, samples []plan.Sample,
+	use func(encode.Task) error) error {
+	t := encode.Task{Params: ffmpeg.Params{Info: to.Input, Threads: p.cfg.Threads}, Request: to.Request, Findings: to.Findings, Trial: true}
+	if d.subtitles.texts != nil {
+		if err := json.Unmarshal(d.subtitles.texts, &t.Texts); err != nil {
+			return err
+		}
+	}
+	var spans []media.Span
+	for _, s := range samples {
+		spans = append(spans, p.sampleSpans(ctx, item, to, x, s)...)
+	}
+	return p.cfg.Inputs.WithSpans(ctx, item, spans, maxSampleInput, func(path string) error {
+		t.Input, t.Output = path, path+".out"
+		return use(t)
+	})
+}
+
+// sampleSpans returns the bytes of the input that a sample needs.
+func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Plan, x media.Index, s plan.Sample) []media.Span {
+	all := []media.Span{{To: item.Content.Blob.Size}}
+	switch {
+	case to.Video.BurnsEmbeddedText():
+		return all
+	case plan.HasSegment(x, s.Segment):
+		return to.SegmentSpans(x, s.Segment)
+	}
+	x, err := p.cfg.Inputs.SegmentIndex(ctx, item) // an encoder that cannot make segments can still seek
+	if err != nil || !x.CanSplit() || x.Loose || len(x.Pictures) == 0 || to.Input.Container.IsMPEG() {
+		return all
+	}
+	const margin = 1 // seconds
+	from, until := to.StillAt(x, to.From+s.Start-margin, false, true), to.StillAt(x, to.From+s.Start+s.Seconds+margin, false, true)
+	return to.SegmentSpans(x, media.Segment{From: from.From, To: until.To})
+}
+
+// sampleError returns the error of a sample for users. It says nothing about the conversion, which other nodes may do.
+func sampleError(err error) error {
+	if errors.Is(err, ingest.ErrTooMuchToCopy) {
+		return state.Errorf(state.Conflict, "no samples can be taken from this file without copying all of it")
+	}
+	if told, ok := errors.AsType[*ffmpeg.Error](err); ok {
+		return state.Errorf(state.Conflict, "%s", told.Msg)
+	}
+	return ingest.UserError(err)
+}

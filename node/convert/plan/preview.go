@@ -1,0 +1,140 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"math/bits"
+	"slices"
+	"sort"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/tonemap"
+	"malla/node/media"
+)
+
+// A Still is one frame of a sample. The frames around it make the encoder treat it as it would in the whole video.
+type Still struct {
+	Sample
+	Frame int     // its number in the encoded sample
+	At    float64 // seconds in the input
+}
+
+// stillMargin is the number of frames on each side of a still that is compared.
+const stillMargin = 14
+
+// StillAt returns the still at a time of an untrimmed video. x comes from [Plan.Cuttable]. With nearKeyframe, it moves back to where
+// the fewest frames must be decoded. alone leaves out the frames around it. It is pure.
+func (p Plan) StillAt(x media.Index, at float64, nearKeyframe, alone bool) Still {
+	margin, rate := stillMargin, cmp.Or(p.Video.Source.FPS, media.DefaultFPS)
+	if alone {
+		margin = 0
+	}
+	around := int(math.Ceil(float64(margin) / p.Video.framesPerInput()))
+	if len(x.Pictures) == 0 {
+		at = max(0, min(at, p.videoSeconds()-2/rate))
+		start := max(0, at-float64(around)/rate)
+		part := Sample{Start: ffmpeg.Micro(start), Seconds: ffmpeg.Micro(at - start + float64(around+2)/rate)}
+		return Still{part, int((at-start)*p.Video.rate() + 0.5), at}
+	}
+	last := len(x.Pictures) - 1
+	frame := sort.Search(last, func(i int) bool { return x.Micros(i+1)-x.FileStart > ffmpeg.Micros(at) })
+	if key, ok := x.KeyAt(frame); ok && nearKeyframe {
+		frame = min(key.Picture+around, last)
+	}
+	part := media.Segment{From: max(0, frame-around), To: min(frame+around, last) + 1}
+	before := float64(frame - part.From)
+	if p.Video.FPS != 0 {
+		before = p.Video.FPS * float64(x.Micros(frame)-x.Micros(part.From)) / 1e6
+	}
+	return Still{Sample{Segment: part}, int(before + 0.5), max(0, float64(x.Micros(frame)-x.FileStart)/1e6)}
+}
+
+// Unaltered returns the video with the same frames at the same times, but with the picture of the original.
+func (v Video) Unaltered() Video {
+	v.Crop, v.ShortSide, v.Denoise, v.Burned = "", 0, "", media.Stream{}
+	v.Out = v.filtered()
+	return v
+}
+
+// ScreenSize returns the size of an encoded frame in square pixels.
+func (v Video) ScreenSize() (w, h int) {
+	return max(1, int(float64(v.Out.Width)*v.pixelShape()+0.5)), v.Out.Height
+}
+
+// ScreenFilter returns the filters that turn an encoded frame into RGBA of a size, for a screen without HDR.
+func (v Video) ScreenFilter(w, h int) string {
+	const exact = ":flags=bicubic+accurate_rnd+full_chroma_int"
+	scale, c := fmt.Sprintf("scale=%d:%d%s", w, h, exact), v.Color()
+	switch {
+	case c.HDR():
+		return scale + tonemap.Filter(c) + ",format=rgba"
+	case v.Codec.Lossless && v.Source.IsRGB():
+		return scale + ",format=rgba"
+	case v.Codec.Lossless && c.Range == "pc":
+		scale += ":in_range=pc"
+	default:
+		scale += ":in_range=tv"
+	}
+	return scale + ":in_color_matrix=" + scaleMatrix(cmp.Or(c.Matrix, v.Source.ShownMatrix())) + ",format=rgba"
+}
+
+// FindsCRF reports whether the CRF follows from a score, a size or a bitrate; see [Plan.NextCRF].
+func (p Plan) FindsCRF() bool { return p.SearchesCRF() || p.SharesBits() }
+
+// NearestCRF returns the valid CRF that is closest to crf.
+func (p Plan) NearestCRF(crf float64) float64 { return p.Video.crfScale().nearest(crf) }
+
+// quickSampling is like [sampling] for a user who waits.
+func quickSampling(p Plan) (count, share float64) {
+	count, share = sampling(p)
+	most, seconds := 16.0, minSampleSeconds
+	if p.FindsCRF() { // it takes several rounds
+		most /= 2
+	}
+	if p.Video.Codec.ID == spec.AnyAV1 {
+		seconds *= 2
+	}
+	return min(count, most), min(share, max(seconds/p.videoSeconds(), MinSegmentFrames/p.frames()))
+}
+
+// QuickSamples is like [Plan.Samples] with fewer and shorter samples. Their order spreads even the first few over the video.
+func (p Plan) QuickSamples(x media.Index, all media.Segment) []Sample {
+	if !p.EncodesVideo() || p.videoSeconds() <= 0 {
+		return nil
+	}
+	count, share := quickSampling(p)
+	samples := p.spreadSamples(x, all, 0, count, share)
+	order := make([]int, len(samples))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(bits.Reverse(uint(a)), bits.Reverse(uint(b))) })
+	spread := make([]Sample, len(samples))
+	for i, at := range order {
+		spread[i] = samples[(at+len(samples)/4)%len(samples)] // the very first has only titles
+	}
+	return spread
+}
+
+// AsRound scales the total of some [Plan.QuickSamples] to what a round of [Plan.Samples] would measure.
+func (p Plan) AsRound(sum Measurement, taken int) Measurement {
+	count, share := sampling(p)
+	_, quick := quickSampling(p)
+	times := count * share / (float64(taken) * quick)
+	sum.Bytes, sum.Frames, sum.Seconds = int64(times*float64(sum.Bytes)), max(1, int64(times*float64(sum.Frames)+0.5)), times*sum.Seconds
+	return sum
+}
+
+// GuessAudioSample returns what [Plan.AudioSample] would measure for typical audio. That needs no input.
+func (p Plan) GuessAudioSample() Measurement {
+	share := p.AudioSample().Seconds / max(p.Duration(), 0.001)
+	return Measurement{Bytes: int64(share * float64(p.GuessAudioBytes())), Seconds: StartCost + share*restCost(p)}
+}
+
+// Number returns the number by which options name an audio or subtitle track, or 0 if they cannot.
+func (p Plan) Number(t Track) int {
+	return 1 + slices.IndexFunc(map[string][]media.Stream{"audio": soundTracks(p.Input), "subtitle": subtitleTracks(p.Input)}[t.Type],
+		func(s media.Stream) bool { return s.Index == t.Index })
+}
