@@ -142,7 +142,7 @@ func TestTokensAreNeverRemembered(t *testing.T) {
 // old are the modules that change the document by hand, and that tsc and eslint do not check. Whoever replaces one takes it off this
 // list; none is ever added: a new module begins with "// @ts-check".
 var old = strings.Fields(`
-	conversions/convert conversions/jobdetails conversions/jobtext conversions/options conversions/priority
+	conversions/jobdetails conversions/jobtext
 	early format machines/nodes session sharing/share ui/dom ui/frame
 `)
 

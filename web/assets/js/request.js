@@ -88,10 +88,13 @@ export function noted(status, method, index, stale) {
  * @param {boolean} repeats
  */
 export async function ask(path, options, repeats) {
-  const send = () => fetch(remoteAPI + path, { credentials: remoteAPI ? 'omit' : 'same-origin', cache: 'no-store', signal: lost(), ...options() });
+  const send = () => fetch(remoteAPI + path, {
+    credentials: remoteAPI ? 'omit' : 'same-origin', cache: 'no-store', ...options(), signal: AbortSignal.any([lost(), options().signal ?? lost()]),
+  });
   try {
     return await send();
   } catch {
+    options().signal?.throwIfAborted();
     await findNode();
   }
   try {
@@ -122,15 +125,15 @@ async function askInTurn(path, options, repeats) {
 /**
  * Calls the API. Returns the parsed JSON, or null if there is none; throws ApiError. Options: file is sent instead of JSON; text returns
  * the response as text; quiet leaves 401 and 429 to the caller; anonymous sends no credentials; repeats retries after a network error;
- * meanings maps error kinds to messages, see problem.js.
+ * reads says that it changes nothing; cancelled aborts it; meanings maps error kinds to messages, see problem.js.
  * @param {string} path
  * @param {{method?: string, json?: unknown, file?: Blob | null, text?: boolean, quiet?: boolean, anonymous?: boolean,
- *   keepalive?: boolean, repeats?: boolean, meanings?: Record<string, string>}} [options]
+ *   keepalive?: boolean, repeats?: boolean, reads?: boolean, cancelled?: AbortSignal, meanings?: Record<string, string>}} [options]
  * @returns {Promise<any>}
  */
 export async function call(path, {
   method = 'GET', json, file = null, text = false, quiet = false, anonymous = false, keepalive = false, repeats = method === 'GET',
-  meanings = {},
+  reads = false, cancelled, meanings = {},
 } = {}) {
   const isPatient = !quiet && !path.startsWith('/auth/'); // sign-in reports a rate limit at once
   const response = await (isPatient ? askInTurn : ask)(path, () => /** @type {RequestInit} */ ({
@@ -144,10 +147,12 @@ export async function call(path, {
     body: file ?? (json === undefined ? undefined : JSON.stringify(json)),
     ...(anonymous && { credentials: 'omit' }),
     keepalive,
+    signal: cancelled,
   }), repeats);
-  noted(response.status, method, response.headers.get('X-Malla-Index'), response.headers.get('X-Malla-Stale'));
+  noted(response.status, reads ? 'GET' : method, response.headers.get('X-Malla-Index'), response.headers.get('X-Malla-Stale'));
   if (text && response.ok) return response.text();
   const body = await readJSON(response);
+  cancelled?.throwIfAborted();
   if (response.ok) return body;
   if (response.status === 401 && !quiet) unauthorized.emit();
   throw new ApiError(response.status, problemText(response.status, body, meanings), body);

@@ -9,8 +9,7 @@
 //	             #setup-user #setup-pass #setup-submit #setup-error (page opened with #setup=TOKEN)
 //	session      #session-user (the name) #logout #live[data-state=live|reconnecting|polling]
 //	node         #api-badge, its dialog #nodes-dialog with #nodes [data-node] and #nodes-url
-//	convert      #convert-dialog #convert-purposes [name=purpose][value=NAME] #convert-format #convert-options (a <details>) with
-//	             #convert-option-NAME and #convert-priority; #convert-submit #convert-error #convert-refused
+//	convert      see conversions/convert.js
 //	job          #job-dialog [data-status] #job-pieces [data-seq][data-state] #job-show-pieces #job-show-log #job-log #job-copy
 //	share        #share-dialog #share-minutes #share-create #share-link #share-file (inputs) #share-copy
 //	toasts       #toasts [data-action=toast] takes back what was done
@@ -24,7 +23,7 @@ import * as api from './api.js';
 import './player/captions.js';
 import { startCast } from './player/cast.js';
 import { calm } from './channel.js';
-import { openConvert, startConvert } from './conversions/convert.js';
+import { openConvert } from './conversions/convert.js';
 import { converted } from './conversions/submit.js';
 import { byId } from './ui/dom.js';
 import './conversions/notifications.js';
@@ -75,7 +74,6 @@ render(h(NowPlaying, null), byId('playing'));
 startFrame();
 startMenu();
 startUploads();
-startConvert();
 startJobDetails();
 startShare();
 startNodes();

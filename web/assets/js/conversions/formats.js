@@ -6,9 +6,10 @@ import { signal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
 import { has, t } from '../i18n.js';
 
-/** @typedef {{name: string, kind: string, text?: string, options: object[]}} Format */
+/** @typedef {{name: string, type: string, default: string, min?: number, max?: number, values?: string[], labels?: Record<string, string>}} Option */
+/** @typedef {{name: string, kind: string, text?: string, options: Option[], codecs?: {name: string, label: string, options: Option[]}[]}} Format */
 /** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text?: string, label?: string, source?: string}} Purpose */
-/** @typedef {{name: string, label: string, hint?: string, unit?: string, meaning?: Record<string, string>}} OptionText */
+/** @typedef {{name: string, label: string, group?: string, conflicts?: string[], hint?: string, unit?: string, meaning?: Record<string, string>}} OptionText */
 /** @typedef {{formats: Format[], purposes: Purpose[], extensions: string[], options: OptionText[]}} Conversions */
 
 /** The response of GET /formats; empty until it has loaded. */
@@ -39,8 +40,8 @@ export const kindOf = (format) => known.value.formats.find(({ name }) => name ==
  */
 const say = (key, words) => (has(key) ? t(key) : words);
 
-/** @param {string} name */
-const textOf = (name) => known.value.options.find((option) => option.name === name);
+/** What all formats have in common about an option. @param {string} name */
+export const optionAbout = (name) => known.value.options.find((option) => option.name === name);
 
 /** @param {Format} format */
 export const formatText = ({ name, text = '' }) => [name.toUpperCase(), say('format.' + name, text)].filter(Boolean).join(' – ');
@@ -49,17 +50,14 @@ export const formatText = ({ name, text = '' }) => [name.toUpperCase(), say('for
 export const purposeText = ({ name, label, text }) => say('purpose.' + name, label || text || name);
 
 /** @param {string} name of an option */
-export const optionText = (name) => say('option.' + name, textOf(name)?.label ?? name);
+export const optionText = (name) => say('option.' + name, optionAbout(name)?.label ?? name);
 
 /** @param {string} name of an option */
-export const optionHint = (name) => say('option.hint.' + name, textOf(name)?.hint ?? '');
-
-/** @param {string} name of an option */
-export const optionUnit = (name) => textOf(name)?.unit ?? '';
+export const optionHint = (name) => say('option.hint.' + name, optionAbout(name)?.hint ?? '');
 
 /**
  * The description of an option's value, or '' if it needs none.
  * @param {string} name
  * @param {string} value
  */
-export const valueMeaning = (name, value) => say('option.value.' + `${name}.${value}`, textOf(name)?.meaning?.[value] ?? '');
+export const valueMeaning = (name, value) => say('option.value.' + `${name}.${value}`, optionAbout(name)?.meaning?.[value] ?? '');

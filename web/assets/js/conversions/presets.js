@@ -1,17 +1,19 @@
 // @ts-check
-// Presets: their list, and the dialog that saves one.
+// Presets: their list, and the dialogs that add and edit them.
 //
-// For tests and scripts: #presets [data-preset=NAME] [data-action=delete]; #convert-save, #sheet-name.
+// For tests and scripts: #presets [data-preset=NAME] [data-action=edit|copy|delete], #preset-add; #sheet-name, #preset-format, #preset-option-NAME.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { signal, useSignal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
-import { Button } from '../ui/components.js';
+import { Button, Checkbox } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
-import { learn, optionText } from './formats.js';
+import { Draft } from './draft.js';
+import { learn, optionText, purposeText } from './formats.js';
 import { t } from '../i18n.js';
-import { valueText } from './options.js';
+import { FormatField, OptionGroups, valueText } from './options.js';
+import { refusalOf } from './order.js';
 import { user } from '../state.js';
 
 /** @typedef {import('./formats.js').Purpose} Preset */
@@ -31,24 +33,50 @@ export const presetFacts = ({ format, options }) =>
   [format.toUpperCase(), ...Object.entries(options).map(([name, value]) => `${optionText(name)}: ${valueText(name, value)}`)].join(' · ');
 
 /**
- * Asks for a name, and saves the settings of the Convert dialog under it.
- * @param {{output_format: string, options: object, purpose?: string}} request
- * @param {(saved: Preset) => void} done
+ * Opens the dialog that saves a draft as a preset.
+ * @param {{title: string, draft: Draft, old?: Preset, children?: import('../ui/components.js').Children}} about old: the preset that it replaces
  */
-export const openSavePreset = ({ output_format: format, options, purpose }, done) => openSheet({
-  title: t('presets.save'),
+const openPresetSheet = ({ title, draft, old, children }) => openSheet({
+  title,
   confirm: t('presets.saveConfirm'),
   async run(fields) {
-    const saved = await api.savePreset({ name: fields.get('name'), format, options, based_on: purpose, everybody: fields.has('everybody') });
+    const [name, everybody] = [String(fields.get('name')), fields.has('everybody')];
+    /** @type {Preset} */
+    const saved = await api.savePreset({ name, format: draft.format.peek(), options: draft.general.peek(), everybody })
+      .catch((/** @type {Error} */ error) => { throw Object.assign(error, { message: refusalOf(error).text }); });
     await loadPresets();
-    done(saved);
+    const isOther = (/** @type {Preset} */ one) => one.name !== saved.name || one.source !== saved.source;
+    if (old && isOther(old) && (old.source !== saved.source || presets.peek().some((one) => one.name === old.name))) {
+      await api.deletePreset(old.name, old.source === 'everybody').then(loadPresets);
+    }
+    draft.choosePreset(saved);
   },
   children: [
-    h(Field, { key: 'name', name: 'name', label: t('presets.name'), hint: t('presets.name.hint'), required: true, maxLength: 40 }),
-    isAdmin() && h('div', { key: 'everybody' },
-      h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'everybody' }), h('span', null, t('presets.everybody')))),
+    h(Field, { key: 'name', name: 'name', label: t('presets.name'), value: old?.name, hint: t('presets.name.hint'), required: true, maxLength: 40 }),
+    children,
+    isAdmin() && h(Checkbox, { key: 'everybody', name: 'everybody', defaultChecked: old?.source === 'everybody' }, t('presets.everybody')),
   ],
 });
+
+/** Asks for a name, and saves the settings of the Convert dialog under it. @param {Draft} draft */
+export const openSavePreset = (draft) => openPresetSheet({ title: t('presets.save'), draft });
+
+/** @param {Preset} preset */
+const mayChange = ({ source }) => source === 'own' || (source === 'everybody' && isAdmin());
+
+/** Opens the editor for a preset, for a copy of one that cannot be changed, or for a new one. @param {Preset} [preset] */
+function openEditor(preset) {
+  const draft = new Draft('mp4');
+  draft.choosePreset(preset ?? null);
+  const [form, old] = [{ draft, id: 'preset' }, preset && mayChange(preset) ? preset : undefined];
+  openPresetSheet({
+    title: t(old ? 'presets.edit' : 'presets.add'), draft, old,
+    children: [
+      h(FormatField, { key: 'format', form, kinds: ['video', 'audio'] }),
+      h('div', { key: 'options', class: 'option-groups' }, h(OptionGroups, { form, own: { from: null, to: null } })),
+    ],
+  });
+}
 
 /** @param {Preset} preset */
 const openDelete = ({ name, source }) => openSheet({
@@ -59,17 +87,20 @@ const openDelete = ({ name, source }) => openSheet({
 /** @param {{preset: Preset}} props */
 const Row = ({ preset }) => h('li', { class: 'node-row', 'data-preset': preset.name },
   h('div', { class: 'grow' },
-    h('div', { class: 'name' }, preset.name, h('span', { class: 'badge' }, t('presets.source.' + preset.source))),
+    h('div', { class: 'name' }, h('bdi', null, purposeText(preset)), h('span', { class: 'badge' }, t('presets.source.' + preset.source))),
     h('p', { class: 'small muted' }, presetFacts(preset))),
-  (preset.source === 'own' || (preset.source === 'everybody' && isAdmin()))
-    && h(Button, { icon: 'trash', action: 'delete', label: `${t('presets.delete')} ${preset.name}`, run: () => openDelete(preset) }));
+  mayChange(preset)
+    ? h(Button, { icon: 'edit', action: 'edit', label: `${t('presets.edit')} ${preset.name}`, run: () => openEditor(preset) })
+    : h(Button, { icon: 'copy', action: 'copy', label: `${t('presets.copy')} ${purposeText(preset)}`, run: () => openEditor(preset) }),
+  mayChange(preset) && h(Button, { icon: 'trash', action: 'delete', label: `${t('presets.delete')} ${preset.name}`, run: () => openDelete(preset) }));
 
 /** The section. */
 export function Presets() {
   const failure = useSignal('');
   useEffect(() => { learn().then(loadPresets).catch((/** @type {Error} */ error) => { failure.value = error.message; }); }, []);
   return h('section', { class: 'card automation' },
-    h('div', { class: 'card-head' }, h('h2', null, t('presets.title'))),
+    h('div', { class: 'card-head' }, h('h2', null, t('presets.title')),
+      h(Button, { id: 'preset-add', icon: 'plus', class: 'push compact primary', run: () => openEditor() }, t('presets.add'))),
     h('p', { class: 'muted' }, t('presets.lead')),
     failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value),
     h('ul', { class: 'node-list', id: 'presets' }, presets.value.toReversed().map((preset) => h(Row, { key: preset.name, preset }))));

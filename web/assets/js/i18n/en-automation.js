@@ -5,7 +5,6 @@ export default {
   'automation.jobs': 'Jobs',
   'automation.delete': 'Delete',
   'presets.title': 'Presets',
-  'presets.lead': 'To add one, choose a format and options in the Convert dialog, and press "Save as preset".',
   'presets.save': 'Save as preset',
   'presets.saveConfirm': 'Save',
   'presets.name': 'Name',

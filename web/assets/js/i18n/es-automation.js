@@ -5,7 +5,6 @@ export default {
   'automation.jobs': 'Trabajos',
   'automation.delete': 'Eliminar',
   'presets.title': 'Preajustes',
-  'presets.lead': 'Para añadir uno, elige un formato y opciones en el diálogo Convertir y pulsa «Guardar como preajuste».',
   'presets.save': 'Guardar como preajuste',
   'presets.saveConfirm': 'Guardar',
   'presets.name': 'Nombre',
