@@ -14,13 +14,14 @@ import (
 	"strings"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
-	"malla/node/ffmpeg"
 	"malla/node/ingest"
 	"malla/node/media"
 )
@@ -51,18 +52,20 @@ type Planner struct {
 	cfg Config
 
 	previewing, estimating chan struct{} // semaphores
+	inspected              *lru.Cache[inspectionKey, inspection]
 }
 
 // New returns a Planner.
 func New(cfg Config) *Planner {
-	return &Planner{cfg: cfg, previewing: make(chan struct{}, maxPreviews), estimating: make(chan struct{}, 1)}
+	inspected, _ := lru.New[inspectionKey, inspection](maxInspections) // cannot fail: the size is positive
+	return &Planner{cfg: cfg, inspected: inspected, previewing: make(chan struct{}, maxPreviews), estimating: make(chan struct{}, 1)}
 }
 
 // Convert queues a conversion of the item. An unusable format, option or input is rejected
 // immediately, with an error that names the field. It returns the job and the log index at which
 // the job is visible. If the mesh already has the output, the job is done at once.
 func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error) {
-	d, err := p.prepare(ctx, &item, ask, ffmpeg.Watched)
+	d, err := p.prepare(ctx, &item, ask, false)
 	if err != nil {
 		return state.Job{}, 0, err
 	}
@@ -136,8 +139,8 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 	return job, made.Index, nil
 }
 
-// prepare makes all decisions about a request, but adds no job. It turns the item into the job's input. u is for looking at the input.
-func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conversion, u ffmpeg.Urgency) (*draft, error) {
+// prepare makes all decisions about a request, but adds no job. It turns the item into the job's input. With dry, no job will follow.
+func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conversion, dry bool) (*draft, error) {
 	if err := p.cfg.State.View().CheckIntact(item); err != nil {
 		return nil, err
 	}
@@ -148,7 +151,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, ingest.UserError(err)
 	}
-	d.urgency = u
+	d.dry = dry
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {

@@ -10,7 +10,6 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
-	"malla/node/ffmpeg"
 	"malla/node/ingest"
 	"malla/node/media"
 )
@@ -33,8 +32,7 @@ type draft struct {
 
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
-
-	urgency ffmpeg.Urgency // of looking at the input
+	dry      bool   // it is only shown
 }
 
 // newDraft validates a conversion request. Its errors come from packages spec and plan.

@@ -7,13 +7,12 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/convert/plan"
-	"malla/node/ffmpeg"
 )
 
 // DryRun returns what [Planner.Convert] would do, or its error, without adding a job. It may record the item's index.
 func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conversion) (api.ConversionPlan, error) {
 	ask.Estimate = false
-	d, err := p.prepare(ctx, &item, ask, ffmpeg.Film)
+	d, err := p.prepare(ctx, &item, ask, true)
 	if err != nil {
 		return api.ConversionPlan{}, err
 	}

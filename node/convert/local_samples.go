@@ -27,7 +27,7 @@ func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *
 		return nil, nil, state.Errorf(state.Conflict, "this node has no FFmpeg to encode samples: open the page of another node")
 	}
 	ask.Estimate = false
-	d, err := p.prepare(ctx, item, ask, ffmpeg.Film)
+	d, err := p.prepare(ctx, item, ask, true)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -2,7 +2,9 @@ package convert
 
 import (
 	"context"
+	"slices"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
@@ -63,25 +65,72 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 	if times == nil {
 		return nil
 	}
-	return p.cfg.Inputs.WithFramesAt(ctx, item, times, func(path string) error {
-		cropped, err := p.cfg.Encoder.FindBars(ctx,
-			encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: d.urgency}, Request: d.plan.Request})
-		d.plan = d.plan.With(cropped)
-		return err
+	found, err := p.inspect("crop", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
+		err = p.cfg.Inputs.WithFramesAt(ctx, item, times, func(path string) error {
+			cropped, err := p.cfg.Encoder.FindBars(ctx, encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: u}, Request: d.plan.Request})
+			found.choice = cropped.Options.Crop
+			return err
+		})
+		return found, err
 	})
+	if r := d.plan.Request; err == nil {
+		r.Options.Crop, r.Video.Crop = found.choice, found.choice
+		d.plan = d.plan.With(r)
+	}
+	return err
 }
 
 // findScanType records whether a video is interlaced or telecined, if samples show that. A job that begins during
 // the upload goes without, and is replaced afterwards if it was wrong.
-func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) (notes []note.Note, err error) {
+func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) ([]note.Note, error) {
 	if !d.plan.NeedsScanType() || d.arriving || p.cfg.Encoder == nil || p.cfg.State.View().Level() < state.FilmLevel {
 		return nil, nil
 	}
-	err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
-		files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: d.urgency}
-		found, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
-		d.plan, notes = d.plan.With(found), seen
-		return err
+	found, err := p.inspect("scan_type", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
+		err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
+			files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: u}
+			scanned, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
+			found = inspection{scanned.Video.ScanType, seen}
+			return err
+		})
+		return found, err
 	})
-	return notes, err
+	if r := d.plan.Request; err == nil && found.choice != r.Video.ScanType {
+		r.Options.ScanType, r.Video.ScanType = found.choice, found.choice
+		d.plan = d.plan.With(r)
+	}
+	return slices.Clip(found.notes), err
+}
+
+// An inspection is the value of an option that samples of the input have shown.
+type inspection struct {
+	choice string
+	notes  []note.Note
+}
+
+// An inspectionKey has all that an inspection depends on.
+type inspectionKey struct {
+	option, crop  string
+	input         blobs.Ref
+	from, to, fps float64
+	lossless      bool
+}
+
+const maxInspections = 64
+
+// inspect calls look. Dry runs, which a form repeats after every change, reuse its result and give way to playback.
+func (p *Planner) inspect(option string, item *state.Media, d *draft, look func(ffmpeg.Urgency) (inspection, error)) (inspection, error) {
+	if !d.dry {
+		return look(ffmpeg.Watched)
+	}
+	v := d.plan.Video
+	key := inspectionKey{option, v.Crop, item.Content.Blob.Ref, d.plan.From, d.plan.To, v.FPS, v.Codec.Lossless}
+	if found, ok := p.inspected.Get(key); ok {
+		return found, nil
+	}
+	found, err := look(ffmpeg.Film)
+	if err == nil {
+		p.inspected.Add(key, found)
+	}
+	return found, err
 }

@@ -123,9 +123,11 @@ func (p Plan) ChannelNotes() (all []note.Note) {
 	sounds := p.Tracks.Sounds()
 	for i, sound := range sounds {
 		if out := sound; !p.Tracks.Copies(sound) {
-			out.Channels = p.Audio.ChannelsOf(sound)
-			if n := channelsNote(p, StreamPair{Name: note.Track("audio", i, len(sounds)), In: sound, Out: out}); n.Code != "" {
-				all = append(all, n)
+			out.Channels, out.Codec = p.Audio.ChannelsOf(sound), "" // no encoder keeps objects
+			for _, describe := range []noteFunc{channelsNote, objectsNote} {
+				if n := describe(p, StreamPair{Name: note.Track("audio", i, len(sounds)), In: sound, Out: out}); n.Code != "" {
+					all = append(all, n)
+				}
 			}
 		}
 	}

@@ -42,11 +42,14 @@ export function refusalText(message) {
   return /^[A-Z]/.test(rest) ? localised(rest) : `${fieldText(field)}: ${localised(rest)}`;
 }
 
+/** The labels that the nodes give to fields. @type {Map<string, string>} */
+export const fieldLabels = new Map();
+
 /** The name of a field of the API in the language of the page. @param {string} field */
 export function fieldText(field) {
   const { fields = {} } = nodeTexts();
   const key = [field.replace('options.', 'option.'), field.replace('tags.', 'tag.'), 'mesh.' + field].find(has);
-  return Object.hasOwn(fields, field) ? fields[field] : key ? t(key) : field;
+  return Object.hasOwn(fields, field) ? fields[field] : key ? t(key) : fieldLabels.get(field) ?? field;
 }
 
 /**

@@ -5,6 +5,7 @@
 import { signal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
 import { has, t } from '../i18n.js';
+import { fieldLabels } from '../nodetext.js';
 
 /** @typedef {{name: string, type: string, default: string, min?: number, max?: number, values?: string[], labels?: Record<string, string>}} Option */
 /** @typedef {{name: string, kind: string, text?: string, options: Option[], codecs?: {name: string, label: string, options: Option[]}[]}} Format */
@@ -21,7 +22,10 @@ let asked;
 /** Fetches the formats, unless they are already loaded. Rejects with the API's error. */
 export function learn() {
   asked ??= api.formats().then(
-    (/** @type {Conversions} */ answer) => { known.value = { ...known.peek(), ...answer }; },
+    (/** @type {Conversions} */ answer) => {
+      known.value = { ...known.peek(), ...answer };
+      for (const { name, label } of known.value.options) fieldLabels.set(`options.${name}`, label);
+    },
     (/** @type {Error} */ error) => { asked = undefined; throw error; },
   );
   return asked;

@@ -93,7 +93,7 @@ export function OptionField({ form, option, children }) {
 }
 
 /** The options of a draft, and those that only its preset has. @param {Form['draft']} draft */
-export function optionsOf(draft) {
+function optionsOf(draft) {
   const listed = draft.options.value;
   const others = Object.keys(draft.values.value).filter((name) => !listed.some((option) => option.name === name));
   return [...listed, ...others.map((name) => ({ name, type: 'text', default: '' }))];
@@ -105,7 +105,11 @@ export function optionsOf(draft) {
  * @param {{form: Form, own?: Record<string, Children>, more?: Children, isOpen?: boolean}} props
  */
 export function OptionGroups({ form, own = {}, more, isOpen }) {
-  const groups = Map.groupBy(optionsOf(form.draft).filter(({ name }) => own[name] !== null), ({ name }) => optionAbout(name)?.group ?? 'expert');
+  const groupOf = (/** @type {Option} */ { name }) => {
+    const group = optionAbout(name)?.group ?? 'expert';
+    return group === 'video' ? form.draft.about.value?.kind ?? group : group; // audio formats have a maximum size too
+  };
+  const groups = Map.groupBy(optionsOf(form.draft).filter(({ name }) => own[name] !== null), groupOf);
   return ['video', 'picture', 'audio', 'subtitles', 'trim', 'expert'].filter((name) => groups.has(name)).map((name, at) => {
     const options = groups.get(name) ?? [];
     const changed = options.filter((option) => option.name in form.draft.values.value).map((option) => optionText(option.name));

@@ -3,10 +3,10 @@
 
 import { signal } from '../../vendor/preact/signals.js';
 import { Draft } from './draft.js';
-import { kindOf } from './formats.js';
+import { kindOf, optionAbout, optionText } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
-import { fieldText, localised } from '../nodetext.js';
+import { refusalText } from '../nodetext.js';
 import { remember, remembered } from '../prefs.js';
 import { convertMany } from './submit.js';
 
@@ -15,8 +15,9 @@ import { convertMany } from './submit.js';
 
 /** An error of the API in the words of the page. @param {Error & {body?: {field?: string}}} error @returns {Refusal} */
 export function refusalOf({ message, body: { field } = {} }) {
-  const hasField = field && message.startsWith(`${field}: `);
-  return { field, text: hasField ? `${fieldText(field)}: ${localised(message.slice(field.length + 2))}` : message };
+  const labelled = (/** @type {string} */ name) => (optionAbout(name) ? t('convert.quoted', { text: optionText(name) }) : name);
+  const text = field && message.startsWith(`${field}: `) ? refusalText(message) : message;
+  return { field, text: text.replace(/\b([a-z]+(_[a-z]+)+|crf|(?<=later than )from)\b(?![.=]\w)/g, labelled) };
 }
 
 export class Order {

@@ -40,8 +40,8 @@ const nameOf = ({ language, title, number, forced }) => [
 ].filter(Boolean).join(' ');
 
 /** @param {Track} track */
-function actionOf({ action, reason, output }) {
-  if (action === 'encode') return `→ ${formatOf(output ?? {})}`;
+function actionOf({ action, reason, source, output = {} }) {
+  if (action === 'encode') return `→ ${formatOf({ ...output, fps: output.fps?.toFixed(2) === source.fps?.toFixed(2) ? 0 : output.fps })}`;
   return '· ' + (has('tracks.dropped.' + reason) && action === 'drop' ? t('tracks.dropped.' + reason) : t('tracks.action.' + action));
 }
 
@@ -53,6 +53,10 @@ const numbered = (tracks, type) => [...Map.groupBy(tracks.filter((track) => trac
 
 /** @param {Track} track */
 const isKept = ({ action }) => action === 'copy' || action === 'encode';
+
+/** Whether a track loses channels, or is left out against the user's will. @param {Track} track */
+const isHarmed = ({ action, reason, source, output }) => (output?.channels ?? Infinity) < (source.channels ?? 0)
+  || (action === 'drop' && ['unsupported', 'too_many', 'undecodable'].includes(reason));
 
 /** @param {{tracks: Track[]}} props */
 export function VideoTrack({ tracks }) {
@@ -89,7 +93,7 @@ export function TrackList({ form: { draft }, tracks, type, label }) {
       type: isAudioOnly ? 'radio' : 'checkbox', name: type, disabled: !number, checked: number ? kept.some((entry) => numberIn(entry) === number) : isKept(one[0]),
       onChange: (/** @type {{currentTarget: HTMLInputElement}} */ event) => choose(number, event.currentTarget.checked),
     }),
-    h('span', null, h('bdi', null, nameOf(one[0])), h('span', { class: 'small muted' }, fateOf(one)))))));
+    h('span', null, h('bdi', null, nameOf(one[0])), h('span', { class: 'small muted', 'data-lost': one.every(isHarmed) }, fateOf(one)))))));
 }
 
 /** Chooses the subtitles to burn in. @param {{form: Form, option: import('../formats.js').Option, tracks: Track[]}} props */
