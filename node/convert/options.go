@@ -67,7 +67,8 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 	}
 	found, err := p.inspect("crop", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
 		err = p.cfg.Inputs.WithFramesAt(ctx, item, times, func(path string) error {
-			cropped, err := p.cfg.Encoder.FindBars(ctx, encode.Task{Params: ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: u}, Request: d.plan.Request})
+			files := ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: u}
+			cropped, err := p.cfg.Encoder.FindBars(ctx, encode.Task{Params: files, Request: d.plan.Request})
 			found.choice = cropped.Options.Crop
 			return err
 		})

@@ -133,7 +133,8 @@ func TestQuickEstimateComesCloseToTheResult(t *testing.T) {
 	suite.Slow(t)
 	r, scratch := newSampleRig(t)
 	const source = "testsrc2=s=160x96:r=25:d=20"
-	item := r.add(t, "film.mkv", "-f", "lavfi", "-i", source, "-f", "lavfi", "-i", "anoisesrc=d=20", "-qp", "0", "-g", "50", "-preset", "ultrafast", "-c:a", "flac")
+	item := r.add(t, "film.mkv", "-f", "lavfi", "-i", source, "-f", "lavfi", "-i", "anoisesrc=d=20",
+		"-qp", "0", "-g", "50", "-preset", "ultrafast", "-c:a", "flac")
 	estimate := func(options string) (got api.QuickEstimate, requests int) {
 		t.Helper()
 		for ; requests == 0 || got.Next != ""; requests++ {

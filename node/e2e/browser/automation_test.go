@@ -58,6 +58,14 @@ func TestPresetInABrowser(t *testing.T) {
 	do(t, page, "save it as a preset", click("#convert-save"), visible("#sheet-name"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Mine"), click("#sheet-submit"), hidden("#sheet"))
 	do(t, page, "convert with it", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"), click(`[data-part="presets"]`))
 	mentions(t, page, "#presets", "Mine")
+	do(t, page, "edit and rename it", click(`[data-preset="Mine"] [data-action="edit"]`), chromedp.SetValue(chromedp.CSS("#sheet-name"), "Car"),
+		chromedp.SetValue(chromedp.CSS("#preset-option-channels"), "1"), click(confirm), absent(`[data-preset="Mine"]`))
+	mentions(t, page, `[data-preset="Car"]`, "FLAC · Channels: mono")
+	do(t, page, "add one", click("#preset-add"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Kids tablet"), click(`#sheet [data-group="picture"] summary`),
+		chromedp.SetValue(chromedp.CSS("#preset-option-resolution"), "720p"))
+	usable(t, page, "the editor of presets")
+	do(t, page, "save it", click(confirm))
+	mentions(t, page, `[data-preset="Kids tablet"]`, "MP4 · Resolution: 720p")
 	if jobs, err := ana.Jobs(t.Context(), "", 0); err != nil || len(jobs) != 1 || jobs[0].OutputFormat != "flac" {
 		t.Errorf("got %+v, %v, want length 1 and jobs[0].OutputFormat \"flac\"", jobs, err)
 	}

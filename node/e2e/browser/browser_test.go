@@ -262,9 +262,9 @@ func TestUserJourneyInABrowser(t *testing.T) {
 	do(t, page, "ask for a conversion", click("#video-close"),
 		click(in("film.mp4", "more")), click(of("convert")), present(offered("webm")),
 		chromedp.SetValue(chromedp.CSS("#convert-format"), "webm"))
-	told := eval[string](t, page, `document.querySelector('[for="convert-option-crf"]').textContent + document.querySelector('#file-input').accept`)
-	if !strings.HasPrefix(told, "Constant quality") || !strings.Contains(told, ".mkv") {
-		t.Errorf("of what the mesh converts the page tells %q, want told with the prefix \"Constant quality\" and \".mkv\" in told", told)
+	told := eval[string](t, page, `document.querySelector('[for="convert-option-preset"]').textContent + document.querySelector('#file-input').accept`)
+	if !strings.HasPrefix(told, "Encoder speed") || !strings.Contains(told, ".mkv") {
+		t.Errorf("of what the mesh converts the page tells %q, want told with the prefix \"Encoder speed\" and \".mkv\" in told", told)
 	}
 	do(t, page, "see the job finish", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
 		visible(`#jobs [data-status="completed"]`), to("dashboard"))

@@ -106,7 +106,7 @@ func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {
 	}
 	do(t, page, "open the dialog", chooseFiles(nodetest.File(t, "film.mp4", e2e.Generated(t, "film.mp4"))), visible(in("film.mp4", "play")),
 		click(in("film.mp4", "more")), click(of("convert")), present(offered("mkv")), chromedp.SetValue(chromedp.CSS("#convert-format"), "mkv"))
-	do(t, page, "see what each codec takes", click("#convert-options summary"),
+	do(t, page, "see what each codec takes", click(`[data-group="video"] summary`),
 		set("video_codec", "copy"), absent("#convert-option-crf"), set("video_codec", "av1"),
 		present("#convert-option-film_grain"), set("video_codec", "libx264"), absent("#convert-option-film_grain"))
 	do(t, page, "name a file in a parameter", set("target_ssim", "0.95"), set("per_scene", "true"), set("audio", "1:codec=flac; 1:codec=copy"),

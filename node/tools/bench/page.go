@@ -75,8 +75,16 @@ const scrolling = `(async () => {
 	return pictures / 5;
 })()`
 
-// pagePart measures the page of a large library in a browser, while others upload.
-func pagePart(ctx context.Context, s settings, out *report) (err error) {
+// pagePart measures the page in a browser.
+func pagePart(ctx context.Context, s settings, out *report) error {
+	if err := firstComparison(ctx, s, out); err != nil {
+		return err
+	}
+	return largeLibraryPage(ctx, s, out)
+}
+
+// largeLibraryPage measures the page of a large library, while others upload.
+func largeLibraryPage(ctx context.Context, s settings, out *report) (err error) {
 	chunks, contents := jingles()
 	m, err := mesh.Start(ctx, mesh.Config{
 		Program: s.program, Nodes: 1, Dir: filepath.Join(s.dir, "page"), Flags: []string{"--reserve", "64MB"},

@@ -57,9 +57,11 @@ type user struct {
 	*httpapi.Client
 }
 
+const userPassword = "a password for a bench"
+
 func signUp(ctx context.Context, url, name string) (*user, error) {
 	u := &user{&httpapi.Client{Base: url}}
-	if _, err := u.Signup(ctx, name, "a password for a bench"); err != nil {
+	if _, err := u.Signup(ctx, name, userPassword); err != nil {
 		return nil, fmt.Errorf("sign up: %w", err)
 	}
 	return u, nil

@@ -69,6 +69,8 @@ var views = []view{
 	{"everything", library + "everything", nil, `#library .art`},
 	{"search", "/app/search?q=masque", nil, `#quotes`},
 	{"states", library + "later", nil, `.empty`},
+	{"convert", library + "films&q=general", []string{general, `#collection [data-action=more]`, `#menu [data-action=convert]`},
+		`#comparison[data-state=shown]`},
 	{"conversions", "/app/conversions", nil, `#jobs [data-job]`},
 	{"guide", "/app/settings", []string{`#guide-open`}, `#guide-folder`},
 	{"guide-folder", "/app/settings", []string{`#guide-open`, `#guide-folder`, `[data-directory="/"]`}, `[data-action=up]`},

@@ -50,7 +50,9 @@ function ShortDialog({ order }) {
   const chosen = draft.preset.value;
   /** @param {import('./formats.js').Purpose | null} preset */
   const choice = (preset) => h('label', { key: preset?.name, class: 'choice' },
-    h('input', { type: 'radio', name: 'purpose', value: preset?.name ?? '', checked: preset?.name === chosen?.name, onChange: () => draft.choosePreset(preset) }),
+    h('input', {
+      type: 'radio', name: 'purpose', value: preset?.name ?? '', checked: preset?.name === chosen?.name, onChange: () => draft.choosePreset(preset),
+    }),
     h('span', null, preset ? purposeText(preset) : t('convert.own')));
   const foot = [h(SavePreset, { order }), h('button', { class: 'button', type: 'button', 'data-close': '' }, t('dialog.cancel'))];
   return h(OrderForm, { order, refusal, foot },

@@ -18,7 +18,9 @@ const pictureRates = ['500k', '1000k', '2000k', '4000k', '6000k', '8000k', '1200
 /** The keys of the texts for options that are not set. Any other is "None". @type {Record<string, string[]>} */
 const unset = {
   'convert.unset': ['resolution', 'fps', 'channels', 'sample_rate', 'bit_depth', 'loudness'],
-  'convert.automatic': ['audio_codec', 'audio_bitrate', 'bitrate', 'video_bitrate', 'video_bit_depth', 'profile', 'level', 'keyframe_interval', 'audio', 'subtitle'],
+  'convert.automatic': [
+    'audio_codec', 'audio_bitrate', 'bitrate', 'video_bitrate', 'video_bit_depth', 'profile', 'level', 'keyframe_interval', 'audio', 'subtitle',
+  ],
   'convert.allTracks': ['audio_languages', 'subtitle_languages'],
 };
 
@@ -115,7 +117,8 @@ export function OptionGroups({ form, own = {}, more, isOpen }) {
     const changed = options.filter((option) => option.name in form.draft.values.value).map((option) => optionText(option.name));
     return h('details', { key: name, class: 'option-group', 'data-group': name, open: isOpen && at === 0 },
       h('summary', null, h('strong', null, t('convert.group.' + name)), h('span', { class: 'small muted' }, changed.join(', '))),
-      h('div', { class: 'fields' }, options.map((option) => own[option.name] ?? h(OptionField, { key: option.name, form, option })), name === 'expert' && more));
+      h('div', { class: 'fields' }, options.map((option) => own[option.name] ?? h(OptionField, { key: option.name, form, option })),
+        name === 'expert' && more));
   });
 }
 

@@ -41,18 +41,16 @@ const openPresetSheet = ({ title, draft, old, children }) => openSheet({
   confirm: t('presets.saveConfirm'),
   async run(fields) {
     const [name, everybody] = [String(fields.get('name')), fields.has('everybody')];
+    const moves = old && everybody !== (old.source === 'everybody');
     /** @type {Preset} */
-    const saved = await api.savePreset({ name, format: draft.format.peek(), options: draft.general.peek(), everybody })
+    const saved = await api.savePreset({ name, format: draft.format.peek(), options: draft.general.peek(), everybody, renames: moves ? '' : old?.name })
       .catch((/** @type {Error} */ error) => { throw Object.assign(error, { message: refusalOf(error).text }); });
+    if (moves) await api.deletePreset(old.name, !everybody);
     await loadPresets();
-    const isOther = (/** @type {Preset} */ one) => one.name !== saved.name || one.source !== saved.source;
-    if (old && isOther(old) && (old.source !== saved.source || presets.peek().some((one) => one.name === old.name))) {
-      await api.deletePreset(old.name, old.source === 'everybody').then(loadPresets);
-    }
     draft.choosePreset(saved);
   },
   children: [
-    h(Field, { key: 'name', name: 'name', label: t('presets.name'), value: old?.name, hint: t('presets.name.hint'), required: true, maxLength: 40 }),
+    h(Field, { key: 'name', name: 'name', label: t('presets.name'), value: old?.name, hint: old ? '' : t('presets.name.hint'), required: true, maxLength: 40 }),
     children,
     isAdmin() && h(Checkbox, { key: 'everybody', name: 'everybody', defaultChecked: old?.source === 'everybody' }, t('presets.everybody')),
   ],

@@ -53,12 +53,13 @@ export function FilmView({ order }) {
 function PresetField({ order }) {
   const { draft } = order;
   const all = presetsFor(order);
-  const custom = '*'; // no preset has this name
+  const custom = '/'; // no preset has this name
   const value = draft.preset.value?.name ?? (Object.keys(draft.general.value).length ? custom : '');
   return h('div', { class: 'field' }, h('label', { for: 'convert-preset' }, t('convert.for')),
     h('select', {
       class: 'select', id: 'convert-preset', value,
-      onChange: (/** @type {{currentTarget: HTMLSelectElement}} */ event) => draft.choosePreset(all.find(({ name }) => name === event.currentTarget.value) ?? null),
+      onChange: (/** @type {{currentTarget: HTMLSelectElement}} */ event) =>
+        draft.choosePreset(all.find(({ name }) => name === event.currentTarget.value) ?? null),
     },
     value === custom && h('option', { value: custom }, t('convert.own')),
     h('option', { value: '' }, t('convert.defaults')),
@@ -80,7 +81,9 @@ function Quality({ form, option, tracks }) {
 /** What will be lost or changed. @param {{samples: Samples}} props */
 function Notes({ samples: { plan, refusal } }) {
   const notes = refusal.value ? [] : plan.value?.note_details?.toSorted((a, b) => Number(b.lost) - Number(a.lost)) ?? [];
-  return h('div', { id: 'convert-notes', class: 'convert-notes', role: 'region', tabIndex: notes.length ? 0 : undefined, 'aria-labelledby': 'convert-notes-title' },
+  return h('div', {
+    id: 'convert-notes', class: 'convert-notes', role: 'region', tabIndex: notes.length ? 0 : undefined, 'aria-labelledby': 'convert-notes-title',
+  },
     h('h3', { id: 'convert-notes-title', hidden: !notes.length }, t('convert.notes')),
     h('ul', { 'aria-live': 'polite' }, notes.map((note) =>
       h('li', { key: note.text, 'data-lost': note.lost }, icon(note.lost ? 'alert' : 'info', 'icon-small'), noteText(note)))));

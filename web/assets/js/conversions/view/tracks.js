@@ -90,7 +90,8 @@ export function TrackList({ form: { draft }, tracks, type, label }) {
       key: `${number} ${at}`, class: 'checkbox', 'data-track': `${type}:${number}`, 'data-action-planned': one[0].action,
     },
     h('input', {
-      type: isAudioOnly ? 'radio' : 'checkbox', name: type, disabled: !number, checked: number ? kept.some((entry) => numberIn(entry) === number) : isKept(one[0]),
+      type: isAudioOnly ? 'radio' : 'checkbox', name: type, disabled: !number,
+      checked: number ? kept.some((entry) => numberIn(entry) === number) : isKept(one[0]),
       onChange: (/** @type {{currentTarget: HTMLInputElement}} */ event) => choose(number, event.currentTarget.checked),
     }),
     h('span', null, h('bdi', null, nameOf(one[0])), h('span', { class: 'small muted', 'data-lost': one.every(isHarmed) }, fateOf(one)))))));
