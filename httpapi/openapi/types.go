@@ -22,6 +22,7 @@ import (
 var plainSchemas = map[reflect.Type]*jsonschema.Schema{
 	reflect.TypeFor[time.Time]():       {Type: "string", Format: "date-time"},
 	reflect.TypeFor[json.RawMessage](): {Type: "object", AdditionalProperties: &jsonschema.Schema{}},
+	reflect.TypeFor[[]byte]():          {Type: "string", ContentEncoding: "base64"},
 	reflect.TypeFor[File]():            {Type: "string", Format: "binary"},
 	reflect.TypeFor[int64]():           {Type: "integer", Format: "int64"},
 	reflect.TypeFor[uint64]():          {Type: "integer", Format: "int64", Minimum: new(0.0)},
