@@ -151,7 +151,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, ingest.UserError(err)
 	}
-	d.dry = dry
+	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {

@@ -33,6 +33,7 @@ type draft struct {
 	name     string // of the output; may be empty
 	estimate bool   // only samples are encoded
 	dry      bool   // it is only shown
+	hurried  bool   // and so not worth the wait for an index
 }
 
 // newDraft validates a conversion request. Its errors come from packages spec and plan.
@@ -78,7 +79,7 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 		slots = p.cfg.Slots()
 	}
 	d.whole = cmp.Or(d.plan.WhyUnsplit(rate, slots), d.whole, d.plan.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
-	if d.whole == "" && d.plan.Format.Kind == media.Video {
+	if d.whole == "" && d.plan.Format.Kind == media.Video && !(d.hurried && isSlowToIndex(item)) {
 		x, err := p.cfg.Inputs.SegmentIndex(ctx, item)
 		switch {
 		case ctx.Err() != nil:

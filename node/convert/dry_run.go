@@ -10,8 +10,8 @@ import (
 )
 
 // DryRun returns what [Planner.Convert] would do, or its error, without adding a job. It may record the item's index.
+// With ask.Estimate, it does not count the segments if that means reading a large file.
 func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conversion) (api.ConversionPlan, error) {
-	ask.Estimate = false
 	d, err := p.prepare(ctx, &item, ask, true)
 	if err != nil {
 		return api.ConversionPlan{}, err

@@ -26,7 +26,7 @@ func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *
 	if p.cfg.Encoder == nil {
 		return nil, nil, state.Errorf(state.Conflict, "this node has no FFmpeg to encode samples: open the page of another node")
 	}
-	ask.Estimate = false
+	ask.Estimate = true
 	d, err := p.prepare(ctx, item, ask, true)
 	if err != nil {
 		return nil, nil, err
@@ -40,6 +40,19 @@ func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *
 	case <-ctx.Done():
 		return nil, nil, ctx.Err()
 	}
+}
+
+// isSlowToIndex reports whether the index of an item would have to be built from all of a large file.
+func isSlowToIndex(item *state.Media) bool {
+	return item.Content.Index.Ref.IsZero() && item.Content.Blob.Size > maxSampleInput && media.Container(item.Content.Container) != media.MOV
+}
+
+// indexAtHand returns the index of an item, unless a user would wait minutes for it.
+func (p *Planner) indexAtHand(ctx context.Context, item *state.Media) (media.Index, error) {
+	if isSlowToIndex(item) {
+		return media.Index{}, errors.New("the video has no index yet")
+	}
+	return p.cfg.Inputs.SegmentIndex(ctx, item)
 }
 
 // withoutSlowSubtitles returns a plan that burns in no subtitles, if finding them would mean reading a large file.
@@ -80,7 +93,7 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 	case plan.HasSegment(x, s.Segment):
 		return to.SegmentSpans(x, s.Segment)
 	}
-	x, err := p.cfg.Inputs.SegmentIndex(ctx, item) // an encoder that cannot make segments can still seek
+	x, err := p.indexAtHand(ctx, item) // an encoder that cannot make segments can still seek
 	if err != nil || !x.CanSplit() || x.Loose || len(x.Pictures) == 0 || to.Input.Container.IsMPEG() {
 		return all
 	}
@@ -92,7 +105,7 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 // sampleError returns the error of a sample for users. It says nothing about the conversion, which other nodes may do.
 func sampleError(err error) error {
 	if errors.Is(err, ingest.ErrTooMuchToCopy) {
-		return state.Errorf(state.Conflict, "no samples can be taken from this file without copying all of it")
+		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: if it is in an external folder, open the page of its node")
 	}
 	if told, ok := errors.AsType[*ffmpeg.Error](err); ok {
 		return state.Errorf(state.Conflict, "%s", told.Msg)

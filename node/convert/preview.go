@@ -39,7 +39,7 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	}
 	encodes := d.plan.EncodesVideo() && !q.Thumbnail
 	shown, subtitles := previewPlan(d.plan, encodes, q.CRF)
-	x, _ := shown.Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, &item) })
+	x, _ := shown.Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, &item) })
 	at := usualPosition * shown.Duration()
 	if q.At != nil {
 		at = *q.At

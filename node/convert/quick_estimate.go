@@ -90,7 +90,7 @@ func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, 
 		to, _ = withoutSlowSubtitles(to)
 		return to
 	}
-	x, all := atCRF(nil).Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
+	x, all := atCRF(nil).Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, item) })
 	samples := d.plan.QuickSamples(x, all)
 	t, err := parseTally(cursor, len(samples))
 	if err != nil {

@@ -62,7 +62,7 @@ func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []pla
 	}
 	var x media.Index
 	var all media.Segment
-	if d.whole == "" {
+	if d.whole == "" && !(d.hurried && isSlowToIndex(item)) {
 		x, all = d.plan.Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
 	}
 	return d.plan.Samples(x, all, p.rate(d.plan.CostClass()))

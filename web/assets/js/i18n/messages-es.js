@@ -222,6 +222,10 @@ export const messages = {
   'needs a file with a known duration; choose a bitrate instead': 'necesita un archivo de duración conocida: elige una tasa de bits',
   '%s is too small for %.1f s; choose %s or more, %s': '{1} es muy poco para {2} s: elige {3} o más, o un fragmento más corto',
   '%s is not in %s': '{1} no está en {2}',
+  'samples would need a copy of the whole file: if it is in an external folder, open the page of its node':
+    'las muestras necesitarían una copia de todo el archivo: si está en una carpeta externa, abre la página de su nodo',
+  'this node has no FFmpeg to encode samples: open the page of another node': 'este nodo no tiene FFmpeg para codificar muestras: abre la página de otro nodo',
+  'This part of the video cannot be decoded.': 'No se puede decodificar esta parte del vídeo.',
   'choose one of %s': 'elige entre {1}',
   'must have 1 to 40 letters from a to z, digits, - or _, such as my-tablet': 'debe tener de 1 a 40 letras de la a a la z, dígitos, - o _, como mi-tableta',
   'is that of a built-in preset: choose another, such as my-%s': 'es el de un ajuste incluido: elige otro, como mi-{1}',

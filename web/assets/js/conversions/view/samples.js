@@ -109,7 +109,7 @@ export class Samples {
   /** Starts to follow the draft, and returns the function that cancels everything. */
   start() {
     const planning = whenever(() => this.#draft.request.value, async (request, cancelled) => {
-      const plan = await this.#ask('plan', request, cancelled);
+      const plan = await this.#ask('plan', { ...request, estimate: true }, cancelled);
       [this.plan.value, this.refusal.value, this.#planned.value] = [plan, null, JSON.stringify(request)];
     }, (error) => { [this.refusal.value, this.#planned.value] = [refusalOf(error), '']; }, () => (this.plan.peek() ? typing : 0));
 
