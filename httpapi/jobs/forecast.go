@@ -1,6 +1,9 @@
 package jobs
 
 import (
+	"cmp"
+	"math"
+	"slices"
 	"time"
 
 	"malla/cluster/state"
@@ -12,6 +15,8 @@ const (
 	minDoneForETA = 0.02
 	// betweenTasks is how long a node without a task still counts as working on a job.
 	betweenTasks = 3 * time.Second
+	// shortestWindow is the least time over which the pace of a node is measured.
+	shortestWindow = 30 * time.Second
 	// resultRate is the bytes per second at which a node is assumed to collect, write and store a result.
 	resultRate = 50e6
 )
@@ -73,53 +78,58 @@ func (f forecast) step() string {
 	return ""
 }
 
-// A pace is what one node has encoded since the job was started.
+// A pace is how fast one node has recently encoded.
 type pace struct {
-	cost, frames float64
-	left         float64  // cost of what it has, and has not done yet
-	runs         []period // of its tasks
+	done, left   float64 // cost of the tasks that it was given
+	cost, frames float64 // per second
 	working      bool
 }
 
 // paces returns the pace of each node. Segments alone count once they have advanced, because the costs of samples
 // are rougher.
-func (f forecast) paces() map[state.NodeID]*pace {
-	segments := false
-	for _, k := range f.tasks {
-		segments = segments || k.Kind == state.Segment && f.fraction(k) > 0 && !k.AssignedAt.Before(f.job.StartedAt)
+func (f forecast) paces() map[state.NodeID]pace {
+	begun := slices.DeleteFunc(slices.Clone(f.tasks), func(k *state.Task) bool {
+		return !isEncoding(k) || k.State != state.Assigned && k.State != state.Finished || k.AssignedAt.Before(f.job.StartedAt)
+	})
+	segments := slices.ContainsFunc(begun, func(k *state.Task) bool { return k.Kind == state.Segment && f.fraction(k) > 0 })
+	byNode := map[state.NodeID][]*state.Task{}
+	for _, k := range begun {
+		if k.Kind == state.Segment || !segments {
+			byNode[k.Node] = append(byNode[k.Node], k)
+		}
 	}
-	all := map[state.NodeID]*pace{}
-	for _, k := range f.tasks {
-		end := f.now
-		if k.State == state.Finished {
-			end = k.FinishedAt
-		} else if k.State != state.Assigned {
-			continue
-		}
-		if !isEncoding(k) || segments && k.Kind != state.Segment || k.AssignedAt.Before(f.job.StartedAt) {
-			continue
-		}
-		if all[k.Node] == nil {
-			all[k.Node] = &pace{}
-		}
-		p := all[k.Node]
-		p.cost += costOf(k) * f.fraction(k)
-		p.left += f.costLeft(k)
-		if k.Kind == state.Segment {
-			p.frames += float64(k.To-k.From) * f.fraction(k)
-		}
-		p.runs = append(p.runs, period{k.AssignedAt.Sub(f.job.StartedAt), end.Sub(f.job.StartedAt)})
-		p.working = p.working || f.now.Sub(end) < betweenTasks
+	all := map[state.NodeID]pace{}
+	for node, tasks := range byNode {
+		all[node] = f.paceOf(tasks)
 	}
 	return all
 }
 
-// perSecond divides an amount by the time that the node has worked.
-func (p *pace) perSecond(amount float64) float64 {
-	if seconds := covered(p.runs).Seconds(); seconds > 0 {
-		return amount / seconds
+// paceOf measures a node by the last part of its work, because its other load changes. A task counts as having advanced
+// evenly.
+func (f forecast) paceOf(tasks []*state.Task) (p pace) {
+	now, runs, last := f.now.Sub(f.job.StartedAt), make([]period, len(tasks)), time.Duration(0)
+	for i, k := range tasks {
+		if runs[i] = (period{k.AssignedAt.Sub(f.job.StartedAt), now}); k.State == state.Finished {
+			runs[i].to = k.FinishedAt.Sub(f.job.StartedAt)
+		}
+		last = max(last, runs[i].to)
 	}
-	return 0
+	since := last - max(shortestWindow, last/4)
+	for i, k := range tasks {
+		done, run := f.fraction(k), &runs[i]
+		p.done, p.left = p.done+costOf(k)*done, p.left+f.costLeft(k)
+		if run.from < since {
+			done *= max(0, run.to-since).Seconds() / max(1, run.to-run.from).Seconds()
+			run.from = since
+		}
+		if p.cost += costOf(k) * done; k.Kind == state.Segment {
+			p.frames += float64(k.To-k.From) * done
+		}
+	}
+	seconds := cmp.Or(covered(runs).Seconds(), math.Inf(1))
+	p.cost, p.frames, p.working = p.cost/seconds, p.frames/seconds, now-last < betweenTasks
+	return p
 }
 
 // fps returns the frames per second of the nodes that work on the job now.
@@ -131,7 +141,7 @@ func (f forecast) fps() (sum float64) {
 	}
 	for _, p := range f.paces() {
 		if p.working {
-			sum += p.perSecond(p.frames)
+			sum += p.frames
 		}
 	}
 	return sum
@@ -178,8 +188,8 @@ func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
 	paces := f.paces()
 	var done, usual, measured float64
 	for _, p := range paces {
-		if rate := p.perSecond(p.cost); rate > 0 {
-			done, usual, measured = done+p.cost, usual+rate, measured+1
+		if p.cost > 0 {
+			done, usual, measured = done+p.done, usual+p.cost, measured+1
 		}
 	}
 	if done <= minDoneForETA*all {
@@ -188,8 +198,8 @@ func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
 	usual /= measured
 	var together, slowest float64
 	for _, p := range paces {
-		rate := p.perSecond(p.cost)
-		if rate == 0 || p.cost <= p.left/10 { // it has only just begun
+		rate := p.cost
+		if rate == 0 || p.done <= p.left/10 { // it has only just begun
 			rate = max(rate, usual)
 		}
 		if p.working || f.upload != nil { // during an upload, nodes wait for bytes

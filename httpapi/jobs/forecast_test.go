@@ -80,6 +80,14 @@ func TestForecastCountsEveryStep(t *testing.T) {
 	}
 }
 
+func TestForecastFollowsANodeThatSlowsDown(t *testing.T) {
+	tasks := []*state.Task{ran("a", 0, 5), ran("a", 5, 10), ran("a", 10, 60), ran("a", 60, 110), waits(state.Segment, 10)}
+	f := forecast{job: &state.Job{StartedAt: jobStart}, tasks: tasks, now: second(110)}
+	if got := *f.eta(); got != 50 || f.fps() != 2 {
+		t.Errorf("got %v s left at %v fps, want 50 s at 2 fps", got, f.fps())
+	}
+}
+
 func TestTimeSavedFavoursTheFastestNode(t *testing.T) {
 	type tasks = []*state.Task
 	starved := func(k *state.Task) *state.Task {
