@@ -94,9 +94,12 @@ func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
 	mentions(t, page, `#tray [data-name="still.mp4"]`, "after the upload")
 	road.release()
 	isTrue(t, page, "several machines have segments", `document.querySelectorAll('.spread [data-lane]:not([data-lane=""])').length > 1`)
+	do(t, page, "see its steps", present(`.job-steps [data-step="assembly"]`))
 	usable(t, page, "a running conversion")
 	do(t, page, "see it finish", visible(`#jobs [data-action="download"]`), absent(`.spread rect:not([data-state="finished"])`), present(".spread rect"))
 	noComplaints(t, page)
+	do(t, page, "open its details", chromedp.Reload(), click(`#jobs [data-action="details"]`), present(`#job-work .spread rect`), present(`[data-chart="size"] rect + rect`))
+	mentions(t, page, "#job-pieces", "Segment 1"+"0:00–")
 }
 
 func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {

@@ -28,10 +28,10 @@ export const statusLook = (job) => (job.canceled ? '' : isFlawed(job) ? 'warn' :
 /** Why a job failed; '' if it did not, or was cancelled. */
 export const failureText = (job) => (job.status !== 'failed' || job.canceled ? '' : job.error ? localised(job.error) : t('jobs.noReason'));
 
-/** "38 % smaller" or "12 % larger"; '' where it is not known. */
+/** "38 % smaller" or "12 % larger"; '' where it is not known, or may come from a missing part. */
 export function reductionText(job) {
   const n = job.size_reduction_percent;
-  if (!Number.isFinite(n)) return '';
+  if (!Number.isFinite(n) || isFlawed(job)) return '';
   if (Math.abs(n) < 0.5) return t('jobs.sameSize');
   return t(n > 0 ? 'jobs.smaller' : 'jobs.larger', { part: percent(Math.abs(n) / 100) });
 }

@@ -42,7 +42,7 @@ function Lane({ name, all, lost, isOver }) {
     key: `${start} ${state}`, x: start, width: (seconds - Math.min(seconds / 4, length / 300)) * part, height: 1, 'data-state': state,
   });
   const isFetching = !done && own.length > 0 && own.every(({ task }) => task.fetching);
-  const status = isFetching ? t('spread.fetching') : t('spread.done', { n: decimal(done) });
+  const status = isFetching ? t('spread.fetching') : tn('spread.done', done);
   return h('li', { 'data-lane': name, 'data-lost': lost.at(-1)?.cause },
     h('bdi', { class: name ? '' : 'muted' }, name || t(isOver ? 'spread.undone' : 'spread.waiting')),
     h('svg', { viewBox: `0 0 ${length} 1`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },

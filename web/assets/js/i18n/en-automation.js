@@ -106,7 +106,6 @@ export default {
   'tray.clear': 'Do not convert',
   'spread.title': 'Segments by machine',
   'spread.waiting': 'Waiting',
-  'spread.done': '{n} done',
   'stats.cancelled': 'Cancelled',
   'jobs.show': 'Show',
   'jobs.ready': '{name} is ready',

@@ -19,7 +19,7 @@ export default {
   'job.size': 'Size',
   'step.title': 'Steps',
   'step.upload': 'Upload',
-  'step.input': 'Original',
+  'step.input': 'Input',
   'step.analysis': 'Analysis',
   'step.video': 'Video',
   'step.audio': 'Audio',
@@ -54,4 +54,6 @@ export default {
   'chart.sizes': '{least} to {most}, highest at {at}',
   'chart.quality': 'Quality ({metric})',
   'chart.scores': '{least} to {most}, lowest at {at}. Dashed line: the target, {target}',
+  'spread.done.one': '{n} done',
+  'spread.done.other': '{n} done',
 };

@@ -106,7 +106,6 @@ export default {
   'tray.clear': 'No convertir',
   'spread.title': 'Segmentos por máquina',
   'spread.waiting': 'En espera',
-  'spread.done': '{n} listos',
   'stats.cancelled': 'Canceladas',
   'jobs.show': 'Mostrar',
   'jobs.ready': '{name} está listo',

@@ -19,7 +19,7 @@ export default {
   'job.size': 'Tamaño',
   'step.title': 'Pasos',
   'step.upload': 'Subida',
-  'step.input': 'Original',
+  'step.input': 'Entrada',
   'step.analysis': 'Análisis',
   'step.video': 'Vídeo',
   'step.audio': 'Audio',
@@ -54,4 +54,6 @@ export default {
   'chart.sizes': 'De {least} a {most}, máximo en {at}',
   'chart.quality': 'Calidad ({metric})',
   'chart.scores': 'De {least} a {most}, mínimo en {at}. Línea discontinua: el objetivo, {target}',
+  'spread.done.one': '{n} listo',
+  'spread.done.other': '{n} listos',
 };
