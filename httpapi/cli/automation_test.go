@@ -56,5 +56,6 @@ func TestAutomationCommands(t *testing.T) {
 
 	prints("whsec_", "webhooks", "add", "https://receiver.invalid/", "job.failed")
 	prints("receiver.invalid", "webhooks")
-	prints("deleted car", "presets", "rm", "car")
+	prints("renamed car to Coche de Inés", "presets", "rename", "car", "Coche de Inés")
+	prints("deleted coche de inés", "presets", "rm", "coche de inés")
 }

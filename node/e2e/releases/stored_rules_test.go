@@ -28,6 +28,12 @@ func TestUpgradeHoldsOriginalsWhoseAudioWasEncoded(t *testing.T) {
 	}
 	options := json.RawMessage(`{"audio_codec": "copy"}`)
 	_, errJob := alice.Convert(ctx, api.ConvertRequest{InputFile: "disc.mkv", OutputFormat: "mp4", Options: options})
+	if _, err := alice.SavePreset(ctx, api.NewPreset{Name: "Kids tablet", Format: "mp4"}); err == nil || !strings.Contains(err.Error(), "upgrade") {
+		t.Errorf("got %v, want a name with a space refused until the upgrade is finished", err)
+	}
+	if p, err := alice.SavePreset(ctx, api.NewPreset{Name: "Tablet", Format: "mp4"}); err != nil || p.Name != "tablet" {
+		t.Errorf("got %+v, %v, want the name in lower case", p, err)
+	}
 	_, errPreset := alice.SavePreset(ctx, api.NewPreset{Name: "same", Format: "mp4", Options: options})
 	if got := fmt.Sprint(errJob, errPreset); strings.Count(got, "format level 10") != 2 {
 		t.Errorf("got %s, want a job and a preset refused until the upgrade is finished", got)

@@ -55,7 +55,7 @@ export default {
   'found.alone.other': 'No redundancy: your files are on this node only.',
   'found.pair.one': 'If either node goes offline, the library becomes read-only.',
   'found.pair.other': 'If either node goes offline, the library becomes read-only.',
-  'found.external.one': '{count} external folder has no copies: its files play only while {nodes} is online.',
+  'found.external.one': '{count} external folder has no copies: its files play only while the node {nodes} is online.',
   'found.external.other': '{count} external folders on {nodes} have no copies: their files play only while their node is online.',
   'found.versions.one': 'Nodes are running different versions: {versions}.',
   'found.versions.other': 'Nodes are running different versions: {versions}.',

@@ -55,7 +55,7 @@ export default {
   'found.alone.other': 'Sin redundancia: tus archivos solo están en este nodo.',
   'found.pair.one': 'Si uno de los dos nodos se desconecta, la biblioteca pasará a ser de solo lectura.',
   'found.pair.other': 'Si uno de los dos nodos se desconecta, la biblioteca pasará a ser de solo lectura.',
-  'found.external.one': '{count} carpeta externa no tiene copias: sus archivos solo se reproducen mientras {nodes} está en línea.',
+  'found.external.one': '{count} carpeta externa no tiene copias: sus archivos solo se reproducen mientras el nodo {nodes} está en línea.',
   'found.external.other': '{count} carpetas externas de {nodes} no tienen copias: sus archivos solo se reproducen mientras su nodo está en línea.',
   'found.versions.one': 'Los nodos tienen versiones distintas: {versions}.',
   'found.versions.other': 'Los nodos tienen versiones distintas: {versions}.',
