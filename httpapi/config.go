@@ -68,6 +68,9 @@ type Config struct {
 	PreviewConversion  func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
 	EstimateConversion func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
 
+	// KeepTempFile moves a temporary file into the library; nil: that is refused.
+	KeepTempFile func(context.Context, state.UserID, state.MediaID) (state.Media, uint64, error)
+
 	// Without these three, there are no presets or rules.
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error

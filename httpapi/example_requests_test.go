@@ -213,6 +213,13 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 			"/temp-files": "sound", "/convert/check": api.ConvertRequest{OutputFormat: "mp3"},
 			"/convert/inputs": api.InputSearch{Sizes: []int64{5}},
 		}[rt.Path]
+	case strings.HasPrefix(rt.Path, "/batches"):
+		r.Upgrade()
+		ask := api.ConvertRequest{InputFile: r.Put("ana", "song.wav", "sound").ID, OutputFormat: "mp3", Batch: "album-1"}
+		job := apitest.Read[api.Converting](r.Do(apitest.Request{Method: "POST", Path: "/convert", As: "ana", Body: ask}).Want(200))
+		r.Assign(job.JobID)
+		r.Finish(job.JobID, "converted")
+		replace(":id", ask.Batch)
 	case strings.HasPrefix(rt.Path, "/search"):
 		q.Path += "?q=song"
 	case rt.Path == "/debug/pprof/*profile":

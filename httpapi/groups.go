@@ -54,6 +54,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Plan:        cfg.PlanConversion,
 		Preview:     cfg.PreviewConversion,
 		Estimate:    cfg.EstimateConversion,
+		Keep:        cfg.KeepTempFile,
 		AsPreset:    cfg.AsPreset,
 		CheckRule:   cfg.CheckRule,
 		PreviewRule: cfg.PreviewRule,

@@ -88,7 +88,8 @@ func TestRights(t *testing.T) {
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none}, "POST /convert/plan": {signIn, ok, none, none},
 		"POST /convert/preview": {signIn, ok, none, none}, "POST /convert/estimate": {signIn, ok, none, none},
 		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users,
-		"GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned,
+		"GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned, "POST /temp-files/:id/url": owned, "POST /temp-files/:id/keep": owned,
+		"GET /batches": users, "DELETE /batches/:id": owned, "GET /batches/:id/archive": owned, "POST /batches/:id/url": owned,
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
 		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok},
 		"GET /queue/stats": users, "GET /workers/stats": all, "GET /workers/history": all,
@@ -152,6 +153,7 @@ func TestRights(t *testing.T) {
 		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
 		"POST /convert/preview", "POST /convert/estimate",
 		"POST /convert/check", "POST /convert/plan", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
+		"POST /temp-files/:id/keep", "DELETE /batches/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
 	}
@@ -227,7 +229,7 @@ var allProtocols = map[string]string{
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "",
 	"series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "",
-	"grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
+	"grants": "", "trash": "", "formats": "", "jobs": "", "batches": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "",
 	"health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 	"recipients": "", "directories": "",
@@ -368,6 +370,8 @@ func TestRightsOnEveryWayToASong(t *testing.T) {
 			return !viaAPI("GET", "/media/ID", nil)("ana", id)
 		}, "", ""},
 		{"temporary files", "bytes", viaAPI("GET", "/temp-files/ID", nil), "", ""},
+		{"temporary files", "signed address", viaAPI("POST", "/temp-files/ID/url", nil), "", ""},
+		{"temporary files", "keep", viaAPI("POST", "/temp-files/ID/keep", nil), "", ""},
 		{"temporary files", "delete", viaAPI("DELETE", "/temp-files/ID", nil), "", ""},
 		{"uploads", "what ana sends", viaAPI("HEAD", "/files/ID", nil), "", ""},
 		{"WebDAV", "delete", func(who, id string) bool { return who != "ana" && dav("DELETE")(who, id) }, "", ""},

@@ -385,6 +385,7 @@ func (n *Node) openWork() error {
 		Proposer: n.queue,
 		Blobs:    n.replica,
 		Intake:   n.uploads,
+		Copier:   n.replica,
 		Scratch:  filepath.Join(scratch, "probes"),
 		Now:      n.cluster.Now,
 		Logger:   n.log,
@@ -486,6 +487,7 @@ func (n *Node) openAPI() error {
 		AsPreset:           n.planner.AsPreset,
 		CheckRule:          convert.CheckRule,
 		PreviewRule:        n.previewRule,
+		KeepTempFile:       n.importer.Keep,
 
 		State:          n.queue,
 		Proposer:       n.queue,

@@ -231,6 +231,8 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 
 	"SetEarlyInput":     decodeAs[SetEarlyInput],
 	"AddTempFile":       decodeAs[AddTempFile],
+	"KeepTempFile":      decodeAs[KeepTempFile],
+	"CancelBatch":       decodeAs[CancelBatch],
 	"ChooseCRF":         decodeAs[ChooseCRF],
 	"RedoParts":         decodeAs[RedoParts],
 	"RefitSegments":     decodeAs[RefitSegments],

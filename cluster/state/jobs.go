@@ -67,6 +67,7 @@ type Conversion struct {
 	Metadata    json.RawMessage // see [Job]
 	Idempotency *IdempotencyKey
 	Rule        RuleID
+	Batch       BatchID
 }
 
 // A Job is a conversion that a user requested. Its tasks do the work.
@@ -118,9 +119,12 @@ type Job struct {
 
 	Avoid []NodeID `json:"avoid,omitempty"` // nodes that get its segments only if there are no others; since [FilmLevel]
 
+	Batch BatchID `json:"batch,omitempty"` // since [FilmLevel]
+
 	// Of temporary jobs, since [FilmLevel].
 	Home       NodeID `json:"home,omitempty"`        // the node that the client talks to; it gets the parts, and joins them
 	KeepsParts bool   `json:"keeps_parts,omitempty"` // until its result is deleted, instead of a second copy of that
+	Kept       bool   `json:"kept,omitempty"`        // Output is an item now: see [KeepTempFile]
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -182,6 +186,7 @@ var jobs = table[Job]{
 				}
 				return tempInputKey(j.Owner, j.Input.Content.Blob)
 			}),
+			"batch": memdb.Sorted((*Job).batchKey),
 			"rule": memdb.Sorted(func(j *Job) string {
 				if j.Rule == "" {
 					return ""
@@ -261,6 +266,7 @@ type AddJob struct {
 
 	Subtitles *Content `json:"subtitles,omitempty"` // see [Input]
 	Written   int64    `json:"written,omitempty"`
+	Batch     BatchID  `json:"batch,omitempty"`
 
 	// Since [AutomationLevel].
 	Metadata    json.RawMessage `json:"metadata,omitempty"`
@@ -273,7 +279,8 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil || c.Written != 0 {
+	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil ||
+		c.Written != 0 || c.Batch != "" {
 		return FilmLevel
 	}
 	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
@@ -329,7 +336,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
 		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
-		Home: c.Home, KeepsParts: c.KeepsParts,
+		Home: c.Home, KeepsParts: c.KeepsParts, Batch: c.Batch,
 	}
 	j.Input.Subtitles, j.Input.Written = c.Subtitles, c.Written
 	if c.Rule != "" {
@@ -442,7 +449,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	switch {
 	case t.renewTempFile(c.Owner, old.Input.Media, c.At):
 	case m == nil && old.Temporary:
-		return "", Errorf(Conflict, "the temporary input is gone: run malla transcode again")
+		return "", Errorf(Conflict, "the temporary input is gone: upload it again, or run malla transcode again")
 	case m == nil || !m.Had(old.Input.Content.Blob.Ref) && !m.isRelisted(old.Input.Content.Blob):
 		return "", Errorf(Conflict, "the file is not in the library any more: restore it from the trash, or upload it again and convert that")
 	}
@@ -553,7 +560,7 @@ func (t *tx) addOutput(j *Job, out Content, id MediaID, at time.Time) (*Media, e
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
 		return nil, err
 	}
-	f := TempFile{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, From: j.ID, CreatedAt: at}
+	f := TempFile{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, From: j.ID, CreatedAt: at, Written: t.writtenOf(j)}
 	return new(f.AsMedia()), t.addTempFile(f)
 }
 

@@ -26,6 +26,8 @@ type TempFile struct {
 	Node   NodeID `json:"node,omitempty"`   // that received or made it, and keeps a copy
 	Home   NodeID `json:"home,omitempty"`   // see [Job]; it has the second copy
 	Single bool   `json:"single,omitempty"` // it has one copy, and its job keeps the parts
+
+	Written int64 `json:"written,omitempty"` // see [Media]; since [FilmLevel]
 }
 
 // AsMedia returns the file in the form that conversions and downloads read.
@@ -64,10 +66,11 @@ type AddTempFile struct {
 	// Since [FilmLevel].
 	Node     NodeID    `json:"node,omitempty"`    // that received it
 	Confirms blobs.Ref `json:"confirms,omitzero"` // the provisional blob of an [EarlyInput] that has proved right
+	Written  int64     `json:"written,omitempty"`
 }
 
 func (c AddTempFile) level() int {
-	if c.Node != "" || !c.Confirms.IsZero() || c.Content.Blob.Ref.IsProvisional() {
+	if c.Node != "" || c.Written != 0 || !c.Confirms.IsZero() || c.Content.Blob.Ref.IsProvisional() {
 		return FilmLevel
 	}
 	return DurableLevel
@@ -89,7 +92,8 @@ func (c AddTempFile) apply(t *tx) (string, error) {
 	if err := t.checkByteQuota(c.Owner, c.Content.Blob.Size); err != nil {
 		return "", err
 	}
-	return string(c.ID), t.addTempFile(TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At, Node: c.Node})
+	f := TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At, Node: c.Node, Written: c.Written}
+	return string(c.ID), t.addTempFile(f)
 }
 
 func (t *tx) addTempFile(f TempFile) error {
@@ -192,7 +196,7 @@ func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 	var failed *Job
 	for j := range jobs.Each(t.records, "temporary", tempInputKey(c.Owner, input)) {
 		switch {
-		case j.Recipe != c.Recipe || j.Key != c.Key || string(j.Metadata) != string(c.Metadata):
+		case j.Recipe != c.Recipe || j.Key != c.Key || j.Batch != c.Batch || string(j.Metadata) != string(c.Metadata):
 		case !j.Ended(), j.State == Done && t.renewTempFile(j.Owner, j.Output, c.At):
 			return string(j.ID), nil
 		case j.State == Failed && j.Input.Media == c.Media:

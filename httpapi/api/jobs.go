@@ -67,7 +67,7 @@ type Job struct {
 	Step     string   `json:"step,omitempty"`            // what a running job is doing: upload, fetch, analysis, encode, audio or assembly
 	Uploaded *float64 `json:"upload_progress,omitempty"` // 0 to 100, while the input is still being uploaded
 
-	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
+	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library, unless you keep it
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
 	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
 	Recipe      string    `json:"recipe,omitempty"`       // of a temporary job: the same input and recipe give the same result
@@ -82,6 +82,7 @@ type Job struct {
 
 	Metadata json.RawMessage `json:"metadata,omitempty"` // the object from the request
 	RuleID   string          `json:"rule_id,omitempty"`  // the rule that has started the job
+	Batch    string          `json:"batch,omitempty"`    // from the request
 
 	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
 	Flaws       []string  `json:"flaws,omitempty"`        // codes of the notes that say that the output is incomplete or damaged, such as ends_early
@@ -174,6 +175,7 @@ type ConvertRequest struct {
 	Outputs  []Output        `json:"outputs,omitempty"`  // up to 10, instead of output_format, preset, options and output_name; each becomes a job
 	Metadata json.RawMessage `json:"metadata,omitempty"` // an object of up to 2048 bytes, which returns in the jobs and their events
 	Repeated bool            `json:"repeated,omitempty"` // fail if the mesh cannot remember the Idempotency-Key yet, instead of ignoring it
+	Batch    string          `json:"batch,omitempty"`    // up to 64 letters, digits, - and _; see GET /batches
 
 	Subtitles []SubtitleFile `json:"subtitles,omitempty"` // text subtitles to add to the video, up to 8 MiB in all; only with input_file
 

@@ -13,6 +13,7 @@ import (
 type TempFile struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
+	Kind      string    `json:"kind,omitempty"` // audio or video
 	Size      int64     `json:"size_bytes"`
 	SHA256    string    `json:"sha256"`
 	JobID     string    `json:"job_id,omitempty"` // of the job that made it
@@ -23,6 +24,12 @@ type TempFile struct {
 // TempFileList lists the caller's temporary files.
 type TempFileList struct {
 	Files []TempFile `json:"files"`
+}
+
+// KeptFile is the item that a temporary file has become.
+type KeptFile struct {
+	ID   string `json:"id"`
+	Name string `json:"name"` // with a number if another file has the name
 }
 
 // MaxInputSizes is the number of sizes that one InputSearch may have.
@@ -90,4 +97,10 @@ func (c *Client) AwaitJob(ctx context.Context, id string, seconds int) (Job, err
 // CheckConversion returns the error that a request would get whatever its input. It queues nothing.
 func (c *Client) CheckConversion(ctx context.Context, ask ConvertRequest) error {
 	return c.call(ctx, http.MethodPost, "/convert/check", ask, nil)
+}
+
+// KeepTempFile moves a temporary file into the caller's library.
+func (c *Client) KeepTempFile(ctx context.Context, id string) (kept KeptFile, err error) {
+	err = c.call(ctx, http.MethodPost, TempFilePath(id)+"/keep", nil, &kept)
+	return kept, err
 }

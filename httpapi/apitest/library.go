@@ -87,6 +87,13 @@ func (l *Library) Arrive(ctx context.Context, one state.Arrival) (state.Media, u
 	return m, done.Index, nil
 }
 
+// Keep is the KeepTempFile of [httpapi.Config].
+func (l *Library) Keep(ctx context.Context, owner state.UserID, id state.MediaID) (state.Media, uint64, error) {
+	done, err := l.log.Propose(ctx, state.KeepTempFile{ID: id, Owner: owner, At: l.now()})
+	m, _ := l.log.View().File(state.MediaID(done.ID))
+	return m, done.Index, err
+}
+
 // Convert implements [httpapi.Library].
 func (l *Library) Convert(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error) {
 	format, options := ask.Format, ask.Options
@@ -106,7 +113,7 @@ func (l *Library) Convert(ctx context.Context, item state.Media, ask state.Conve
 	id := rand.Text()
 	done, err := l.log.Propose(ctx, state.AddJob{
 		ID: state.JobID(id), Owner: cmp.Or(ask.For, item.Owner), Media: item.ID, Priority: ask.Priority, Format: format,
-		Options: options, Recipe: format,
+		Options: options, Recipe: format, Batch: ask.Batch,
 		Tasks: []state.NewTask{{ID: state.TaskID(id + "-t"), Kind: state.Convert}},
 		Album: l.log.View().SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID), At: l.now(),
 	})

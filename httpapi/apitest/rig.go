@@ -111,7 +111,8 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 		EstimateConversion: func(context.Context, state.Media, state.Conversion, string) (api.QuickEstimate, error) {
 			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
 		},
-		CheckRule: func(*state.ConversionRule) error { return nil },
+		CheckRule:    func(*state.ConversionRule) error { return nil },
+		KeepTempFile: r.Library.Keep,
 		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {
 			return api.RulePreview{Files: 12, InputBytes: 48e9, Bytes: 9e9, Seconds: 5400}
 		},

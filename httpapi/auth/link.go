@@ -127,25 +127,33 @@ func (l *Links) sign(reader state.User, item state.MediaID, expires time.Time, q
 // Verify returns the item if the query is a valid link to it. Otherwise it returns a Denied error
 // that reveals nothing about the item.
 func (l *Links) Verify(view *state.View, item state.MediaID, q url.Values) (state.Media, error) {
-	refused := state.Errorf(state.Denied, "this link is invalid or has expired: ask for a new one")
-	expires, err := strconv.ParseInt(q.Get(linkExpiry), 10, 64)
-	if err != nil || l.now().Unix() > expires {
-		return state.Media{}, refused
-	}
 	m, ok := view.Media(item)
-	if !ok {
-		return state.Media{}, refused
+	reader := cmp.Or(state.UserID(q.Get(linkReader)), m.Owner)
+	if !ok || !view.MayRead(reader, &m) || !l.signedBy(view, reader, item, q) {
+		return state.Media{}, errBadLink
 	}
-	reader, ok := view.User(cmp.Or(state.UserID(q.Get(linkReader)), m.Owner))
-	if !ok || !reader.Active() || !view.MayRead(reader.ID, &m) || l.revoked(view, reader, q) {
-		return state.Media{}, refused
+	return m, nil
+}
+
+// Reader is like [Links.Verify] for a link to something other than an item. subject stands for that in [Links.SignFor].
+// It returns who signed the link. The caller checks what they may read.
+func (l *Links) Reader(view *state.View, subject state.MediaID, q url.Values) (state.UserID, error) {
+	if reader := state.UserID(q.Get(linkReader)); l.signedBy(view, reader, subject, q) {
+		return reader, nil
 	}
-	for _, key := range l.tokenKeys() {
-		if ConstantTimeEqual(q.Get(linkSignature), signature(key, reader, item, q)) {
-			return m, nil
-		}
+	return "", errBadLink
+}
+
+var errBadLink = state.Errorf(state.Denied, "this link is invalid or has expired: ask for a new one")
+
+// signedBy reports whether the query is a link of that user which still works.
+func (l *Links) signedBy(view *state.View, user state.UserID, item state.MediaID, q url.Values) bool {
+	expires, err := strconv.ParseInt(q.Get(linkExpiry), 10, 64)
+	reader, ok := view.User(user)
+	if err != nil || l.now().Unix() > expires || !ok || !reader.Active() || l.revoked(view, reader, q) {
+		return false
 	}
-	return state.Media{}, refused
+	return slices.ContainsFunc(l.tokenKeys(), func(key []byte) bool { return ConstantTimeEqual(q.Get(linkSignature), signature(key, reader, item, q)) })
 }
 
 // revoked reports whether the session or token that requested the link has ended.

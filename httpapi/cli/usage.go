@@ -13,7 +13,7 @@ import (
 // UsageCmd shows the user's usage and limits.
 type UsageCmd struct {
 	Remote
-	DeleteTemporary bool `help:"First delete the files that malla transcode keeps in order to resume."`
+	DeleteTemporary bool `help:"First delete your temporary files: those of malla transcode, and those dropped on Conversions."`
 }
 
 // Help is shown by --help.
@@ -55,7 +55,7 @@ func (c UsageCmd) Run(env *Env, s *session) error {
 		fmt.Fprintf(env.Stdout, "\nThis includes %s in the trash. To free it, run: malla trash empty\n", size(u.Trash))
 	}
 	if temporary > 0 {
-		fmt.Fprintf(env.Stdout, "\nThis includes %s for malla transcode. To free it, run: malla usage --delete-temporary\n", size(temporary))
+		fmt.Fprintf(env.Stdout, "\nThis includes %s of temporary files. To free it, run: malla usage --delete-temporary\n", size(temporary))
 	}
 	return nil
 }

@@ -176,6 +176,9 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	if common.Priority, err = c.priority(ask.Priority); err != nil {
 		return nil, err
 	}
+	if common.Batch, err = c.batchID(ask.Batch); err != nil {
+		return nil, err
+	}
 	if common.Metadata, err = metadataOf(ask.Metadata); err != nil {
 		return nil, err
 	}

@@ -31,6 +31,7 @@ type Server struct {
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	Preview     func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
 	Estimate    func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
+	Keep        func(context.Context, state.UserID, state.MediaID) (state.Media, uint64, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
@@ -42,7 +43,7 @@ type Server struct {
 // Routes returns the routes of conversions.
 func (s *Server) Routes() endpoint.Group {
 	s.progress.source, s.progress.now, s.queue.now = s.Progress, s.Env.Now, s.Env.Now
-	return endpoint.Group{Name: "Conversions", PathParams: pathParams, Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Conversions", PathParams: pathParams, Routes: append([]endpoint.Route{
 		{
 			Method: "GET",
 			Path:   "/formats",
@@ -265,7 +266,7 @@ func (s *Server) Routes() endpoint.Group {
 		{
 			Method: "GET",
 			Path:   "/temp-files/:id",
-			Right:  auth.User,
+			Right:  auth.Link,
 			Scope:  auth.Read,
 			Handle: s.handle(call.sendTempFile),
 			Doc: doc{
@@ -273,6 +274,32 @@ func (s *Server) Routes() endpoint.Group {
 				Text:  "Download a temporary file",
 				With:  with{endpoint.RangeParam},
 				Gives: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/temp-files/:id/url",
+			Right:  auth.User,
+			Scope:  auth.Read,
+			Handle: s.handle(call.signTempFile),
+			Doc: doc{
+				ID:    "signTempFile",
+				Text:  "Create a signed address for a temporary file",
+				More:  "It works without a token, until `expires_at` or until the session or token that created it ends.",
+				Gives: api.SignedURL{},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/temp-files/:id/keep",
+			Right:  auth.User,
+			Scope:  auth.Upload,
+			Handle: s.handle(call.keepTempFile),
+			Doc: doc{
+				ID:    "keepTempFile",
+				Text:  "Move a temporary file into your library",
+				More:  "Everybody with whom you share your library can then see it. Repeating the request returns the same file.",
+				Gives: api.KeptFile{},
 			},
 		},
 		{
@@ -299,7 +326,7 @@ func (s *Server) Routes() endpoint.Group {
 				Gives: api.QueueStats{},
 			},
 		},
-	}}
+	}, s.batchRoutes()...)}
 }
 
 type (
@@ -321,6 +348,7 @@ func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 var pathParams = map[string]string{
 	"jobs":       "Id or id prefix of a conversion",
 	"temp-files": "Id of a temporary file",
+	"batches":    "The `batch` of a conversion request",
 	"presets":    "Name of a preset",
 	"rules":      "Id of a rule",
 }

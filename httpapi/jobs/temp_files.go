@@ -2,6 +2,8 @@ package jobs
 
 import (
 	"cmp"
+	"context"
+	"errors"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -12,7 +14,7 @@ import (
 // tempFileOf returns a temporary file in API form.
 func tempFileOf(f *state.TempFile) api.TempFile {
 	return api.TempFile{
-		ID: string(f.ID), Name: f.Name, Size: f.Content.Blob.Size, SHA256: f.Content.Blob.Checksum(),
+		ID: string(f.ID), Name: f.Name, Kind: f.Content.Kind, Size: f.Content.Blob.Size, SHA256: f.Content.Blob.Checksum(),
 		JobID: string(f.From), URL: api.TempFilePath(string(f.ID)), ExpiresAt: api.WireTime(f.ExpiresAt),
 	}
 }
@@ -47,26 +49,66 @@ func (c call) addTempFile() error {
 
 // tempFile returns one of the caller's temporary files. A client starts over if it is missing, so the
 // state must be recent.
-func (c call) tempFile(id string) (state.TempFile, error) {
-	if f, ok := c.View().TempFile(c.UserID(), state.MediaID(id)); ok {
+func (c call) tempFile(id string) (state.TempFile, error) { return c.ownedTempFile(c.UserID(), id) }
+
+func (c call) ownedTempFile(owner state.UserID, id string) (state.TempFile, error) {
+	if f, ok := c.View().TempFile(owner, state.MediaID(id)); ok {
 		return f, nil
 	}
 	err := c.Refresh()
-	if f, ok := c.View().TempFile(c.UserID(), state.MediaID(id)); ok {
+	if f, ok := c.View().TempFile(owner, state.MediaID(id)); ok {
 		return f, nil
 	}
 	return state.TempFile{}, cmp.Or[error](err, state.ErrNoTempFile)
 }
 
 func (c call) sendTempFile() error {
+	owner, allowed, err := c.downloader(api.TempFilePath(c.Param("id")))
+	if err != nil {
+		return err
+	}
+	f, err := c.ownedTempFile(owner, c.Param("id"))
+	if err != nil {
+		return err
+	}
+	return c.SendFile(f.AsMedia(), endpoint.SendOptions{Temporary: true, Embed: c.Caller().Linked, Allowed: func(view *state.View) bool {
+		return hasFile(view, f.Owner, f.ID) && allowed(view)
+	}})
+}
+
+// hasFile reports whether the owner has a temporary file, or has kept it. Keeping does not end a download.
+func hasFile(view *state.View, owner state.UserID, id state.MediaID) bool {
+	_, exists := view.TempFile(owner, id)
+	item := view.Item(id)
+	return exists || item != nil && item.Owner == owner
+}
+
+func (c call) signTempFile() error {
 	f, err := c.tempFile(c.Param("id"))
 	if err != nil {
 		return err
 	}
-	return c.SendFile(f.AsMedia(), endpoint.SendOptions{Temporary: true, Allowed: func(view *state.View) bool {
-		_, exists := view.TempFile(f.Owner, f.ID)
-		return exists && c.StillSignedIn()
-	}})
+	return c.sendSigned(api.TempFilePath(string(f.ID)), f.Content.Duration)
+}
+
+// keepTempFile moves a temporary file into the library, even if the client stops waiting for its copies.
+func (c call) keepTempFile() error {
+	owner, id := c.UserID(), state.MediaID(c.Param("id"))
+	// A file that is missing may have been kept already. The mesh remembers that.
+	if _, err := c.tempFile(string(id)); err != nil && !errors.Is(err, state.ErrNotFound) {
+		return err
+	}
+	if c.Keep == nil || c.View().Level() < state.FilmLevel {
+		return state.Errorf(state.Conflict, "temporary files can be kept once all nodes are upgraded: download the file, and upload it to your library")
+	}
+	back := c.ReleaseView()
+	m, index, err := c.Keep(context.WithoutCancel(c.R().Context()), owner, id)
+	back()
+	if err != nil {
+		return err
+	}
+	c.Agreed(index)
+	return c.SendJSON(api.KeptFile{ID: string(m.ID), Name: m.Name})
 }
 
 func (c call) deleteTempFile() error {

@@ -57,6 +57,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		Estimate:     j.Estimate,
 		Metadata:     j.Metadata,
 		RuleID:       string(j.Rule),
+		Batch:        string(j.Batch),
 		Metric:       metricOf(j),
 	}
 	for _, n := range j.NoteDetails {
@@ -106,7 +107,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		if wire.Metric != "" {
 			wire.Score = cmp.Or(j.Measured.Score, j.Measured.SSIM)
 		}
-		if wire.OutputSize = j.OutputSize; !j.Temporary {
+		if wire.OutputSize = j.OutputSize; !j.Temporary || j.Kept {
 			wire.OutputFile, wire.OutputID = j.OutputName, string(j.Output)
 		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
 			wire.Result = new(tempFileOf(&f))

@@ -83,7 +83,7 @@ func (c call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) e
 		if under = m; !may.One(view, &m) {
 			continue
 		}
-		if err := c.writeZipEntry(out, m, name); errors.Is(err, errUnreadable) {
+		if err := c.writeZipEntry(out, x); errors.Is(err, errUnreadable) {
 			missing = append(missing, name)
 		} else if err != nil {
 			return fmt.Errorf("archive media %s: %w", m.ID, err)
@@ -109,8 +109,9 @@ func (c call) listMissing(out *zip.Writer, names []string) error {
 	return err
 }
 
-func (c call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
-	ctx, done := context.WithCancel(c.R().Context())
+func (c call) writeZipEntry(out *zip.Writer, x library.ExportItem) error {
+	m, name := x.Item, x.Name
+	ctx, done := context.WithCancel(blobs.Temporary(c.R().Context(), x.Temporary))
 	defer done()
 	if view := c.Env.View(); view.CheckAvailable(&m) != nil || view.CheckIntact(&m) != nil {
 		return errUnreadable

@@ -243,8 +243,15 @@ func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 	if state.CheckMediaName(file.Name) != nil {
 		return file, state.InvalidField("Upload-Metadata", "must include filename, in base64")
 	}
+	if text := meta["written"]; text != "" {
+		at, err := time.Parse(time.RFC3339, text)
+		if err != nil {
+			return file, state.InvalidField("Upload-Metadata", "must have a time such as 2026-05-06T07:08:09Z in written")
+		}
+		file.Written = at.UnixMilli()
+	}
 	if isTemporary(meta) {
-		return state.Arrival{Name: file.Name, Temporary: true}, nil
+		return state.Arrival{Name: file.Name, Written: file.Written, Temporary: true}, nil
 	}
 	if file.Path != "" {
 		if err := state.CheckPath(file.Path); err != nil {
@@ -259,13 +266,6 @@ func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 			return file, state.InvalidField("Upload-Metadata", "must have a hexadecimal SHA-256 in seen")
 		}
 		file.Seen = seen
-	}
-	if text := meta["written"]; text != "" {
-		at, err := time.Parse(time.RFC3339, text)
-		if err != nil {
-			return file, state.InvalidField("Upload-Metadata", "must have a time such as 2026-05-06T07:08:09Z in written")
-		}
-		file.Written = at.UnixMilli()
 	}
 	return file, nil
 }

@@ -120,6 +120,7 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		Metadata:    ask.Metadata,
 		Idempotency: ask.Idempotency,
 		Rule:        ask.Rule,
+		Batch:       ask.Batch,
 		Home:        home,
 		KeepsParts:  ask.KeepsParts && home != "",
 		Subtitles:   subtitles,

@@ -35,6 +35,7 @@ type Config struct {
 	Proposer Proposer
 	Blobs    Blobs
 	Intake   BlobWriter
+	Copier   Copier
 	Arriving arriving.Uploads
 	Arrivals *Arrivals                                                                        // may be nil
 	FFmpeg   Prober                                                                           // nil if this node has no FFmpeg
@@ -74,6 +75,13 @@ type BlobWriter interface {
 	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
 	// Forget releases the id, once a record references the blob or it is not needed.
 	Forget(id string) error
+}
+
+// Copier replicates stored blobs.
+type Copier interface {
+	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
+	// Confirm returns once each chunk has as many copies as an upload needs.
+	Confirm(ctx context.Context, upload string, refs []blobs.Ref) error
 }
 
 // Prober inspects media files.
@@ -198,6 +206,11 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 	if err != nil {
 		return state.Media{}, 0, err
 	}
+	return l.added(made)
+}
+
+// added returns the item that a command has added, and the log index at which it is visible.
+func (l *Importer) added(made state.Result) (state.Media, uint64, error) {
 	view := l.cfg.State.View()
 	if err := view.Shows(made); err != nil {
 		return state.Media{}, 0, err

@@ -12,6 +12,8 @@ import (
 type ExportItem struct {
 	Name string
 	Item state.Media
+
+	Temporary bool // it is a [state.TempFile]
 }
 
 // FlatExport gives unique file names to items that are exported without folders.
@@ -19,7 +21,7 @@ func FlatExport(items []state.Media) (all []ExportItem) {
 	names := FileNames{}
 	for _, m := range items {
 		if name, there := names.Of(&m); !there {
-			all = append(all, ExportItem{name, m})
+			all = append(all, ExportItem{Name: name, Item: m})
 		}
 	}
 	return all
@@ -66,7 +68,7 @@ func (u User) CollectExport(refs []string, folder string, q Query) (name string,
 		above := strings.TrimSuffix(path.Dir(strings.Trim(folder, "/")), ".")
 		names := FolderNames{}
 		for _, f := range files {
-			all = append(all, ExportItem{names.Of(strings.TrimPrefix(strings.TrimPrefix(f.Path, above), "/"), f.File), *f.File})
+			all = append(all, ExportItem{Name: names.Of(strings.TrimPrefix(strings.TrimPrefix(f.Path, above), "/"), f.File), Item: *f.File})
 		}
 		name = path.Base(folder)
 	}
