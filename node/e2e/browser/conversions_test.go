@@ -3,10 +3,12 @@ package browser_test
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
+	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/e2e"
@@ -19,8 +21,21 @@ func chooseFiles(paths ...string) chromedp.Action[chromedp.Void] {
 	return chromedp.SetUploadFiles(chromedp.CSS("#file-input"), paths)
 }
 
+// wantLibrary fails the test unless a user has exactly the files with these names, which are sorted.
+func wantLibrary(t *testing.T, user *httpapi.Client, want ...string) {
+	t.Helper()
+	all, err := user.Media(t.Context(), api.MediaQuery{})
+	var got []string
+	for _, m := range all.Items {
+		got = append(got, m.Name)
+	}
+	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+		t.Errorf("the library has %q, %v, want %q", got, err, want)
+	}
+}
+
 func TestConversionOfAnUploadIsSharedInFourClicks(t *testing.T) {
-	_, page, _ := signedIn(t)
+	_, page, ana := signedIn(t)
 	do(t, page, "upload something earlier", chooseFiles(nodetest.File(t, "earlier.wav", tune("Earlier", "", "", ""))), visible(in("earlier.wav", "play")))
 	do(t, page, "upload a song", chooseFiles(nodetest.File(t, "song.mp3", e2e.Generated(t, "song.mp3"))), visible(in("song.mp3", "play")))
 	eval[bool](t, page, countClicks)
@@ -32,17 +47,47 @@ func TestConversionOfAnUploadIsSharedInFourClicks(t *testing.T) {
 		t.Errorf("the link gives %d bytes, %v, want a FLAC file", len(file), err)
 	}
 	becomes(t, page, "only that song was converted", `String(document.querySelectorAll('#jobs [data-job], #tray [data-name]').length)`, "1")
+
+	eval[int](t, page, `document.querySelector('#share-dialog').close(), clicks = 0`)
+	do(t, page, "drop a song, convert it, and ask for a link", chooseFiles(nodetest.File(t, "dropped.mp3", e2e.Generated(t, "song.mp3"))),
+		click(`#tray [data-format="flac"]`), click(`#jobs .job:has(.job-expiry) [data-action="share"]`))
+	mentions(t, page, "#share-keeps", "everybody you share your library with")
+	wantLibrary(t, ana, "earlier.wav", "song.mp3", "song_converted.flac")
+	do(t, page, "create it", click("#share-create"), visible("#share-link"))
+	if n := eval[int](t, page, `clicks`); n > 3 { // and one to get to the view
+		t.Errorf("got %d clicks for a dropped file, want at most 3", n)
+	}
+	wantLibrary(t, ana, "dropped_converted.flac", "earlier.wav", "song.mp3", "song_converted.flac")
 	noComplaints(t, page)
 }
 
-func TestConversionOfAFileThatIsDroppedTwiceRunsOnce(t *testing.T) {
-	_, page, _ := signedIn(t)
+func TestConversionOfDroppedFilesStaysOutOfTheLibrary(t *testing.T) {
+	_, page, ana := signedIn(t)
 	song := nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))
 	do(t, page, "drop a song", click(link("conversions")), chooseFiles(song), visible("#tray-more"))
 	do(t, page, "drop it again, with another", chooseFiles(song, nodetest.File(t, "noon.wav", tune("Noon", "", "", ""))), visible(`#tray [data-name="noon.wav"]`), visible("#tray-more"))
 	becomes(t, page, "each waits once", `String(document.querySelectorAll('#tray [data-name]').length)`, "2")
-	do(t, page, "convert them", click(`#tray [data-format="flac"]`))
-	becomes(t, page, "each has one job", `['#jobs [data-job]', '#jobs [data-action="share"]'].map((one) => document.querySelectorAll(one).length).join()`, "2,2")
+	do(t, page, "reload", chromedp.Reload(), visible(`#tray [data-name="noon.wav"]`))
+	eval[bool](t, page, listen)
+	do(t, page, "add a copy, and convert all", chooseFiles(nodetest.File(t, "copy.wav", tune("Dusk", "", "", ""))), visible(`#tray [data-name="copy.wav"]`),
+		click(`#tray [data-format="flac"]`))
+	becomes(t, page, "each has one job", `['#jobs [data-job]', '#jobs [data-action="share"]'].map((one) => document.querySelectorAll(one).length).join()`, "3,3")
+	do(t, page, "list the uploads", visible(`#batches [data-action="keep-all"]`), click("#temp-files summary"))
+	usable(t, page, "temporary files")
+	wantLibrary(t, ana)
+	eval[bool](t, page, listenToSaving)
+	do(t, page, "download all", click(`#batches [data-action="download-all"]`))
+	const names = `(` + saved + `).then((zip) => [...new Set(zip.match(/(copy|dusk|noon)_converted/g))].sort().join())`
+	if got, err := chromedp.Run(page, chromedp.Evaluate[string](names, chromedp.EvalAwaitPromise)); got != "copy_converted,dusk_converted,noon_converted" {
+		t.Errorf("the zip file has %q, %v, want all three results", got, err)
+	}
+	const noon = `#jobs .job:has([title^="noon.wav"]) `
+	do(t, page, "play one", click(noon+`[data-action="play"]`), visible("#temp-player"))
+	isTrue(t, page, "it plays", `document.querySelector('#temp-player').currentTime > 0`)
+	do(t, page, "delete it", click("#sheet [data-close]"), click(noon+`[data-action="discard"]`), click("#sheet-submit"), absent(noon+`[data-action="play"]`))
+	do(t, page, "keep the others, and an upload", click(`#batches [data-action="keep-all"]`), absent(`#batches [data-action="keep-all"]`),
+		click(`[data-temp="dusk.wav"] [data-action="keep"]`), absent(`[data-temp="dusk.wav"]`))
+	wantLibrary(t, ana, "copy_converted.flac", "dusk.wav", "dusk_converted.flac")
 	noComplaints(t, page)
 }
 
@@ -56,6 +101,9 @@ func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 	becomes(t, page, "it has its own figure", `[...document.querySelector('#queue-stats').children].map((one) => one.textContent).slice(3).join()`, "Failed0,Cancelled1,Total1")
 	do(t, page, "ask for each", chromedp.SetValue(chromedp.CSS("#jobs-filter"), "failed"), absent("#jobs [data-job]"),
 		chromedp.SetValue(chromedp.CSS("#jobs-filter"), "cancelled"), visible("#jobs [data-job]"))
+	do(t, page, "convert two, and cancel all", chooseFiles(nodetest.File(t, "a.wav", tune("A", "", "", "")), nodetest.File(t, "b.wav", tune("B", "", "", ""))),
+		visible("#tray-keep"), click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"))
+	becomes(t, page, "both are cancelled", `String(document.querySelectorAll('#jobs [data-job]').length)`, "3")
 	noComplaints(t, page)
 }
 
@@ -71,6 +119,9 @@ func TestConversionsOfAlbumsSeasonsAndFolders(t *testing.T) {
 	do(t, page, "convert an album", click(shelf("albums")), click(collection("Blue Hour")), click(more), click(of("convert")), present(offered("flac")),
 		chromedp.SetValue(chromedp.CSS("#convert-format"), "flac"), click("#convert-submit"), hidden("#convert-dialog"))
 	isTrue(t, page, "the page says when it is done", `said.includes('2 conversions are ready')`)
+	eval[bool](t, page, listenToSaving)
+	do(t, page, "download all from the message", click(`#toasts .good [data-action="toast"]`))
+	isTrue(t, page, "the browser is sent to the zip file", `String(window.saves).includes('/archive')`)
 	do(t, page, "choose its folder", click(shelf("folders")), rightClick(`[data-folder="Music"]`), click(of("convert")))
 	becomes(t, page, "the conversions are not converted again", `document.querySelector('#convert-dialog[open] #convert-name')?.textContent ?? ''`, "2 files")
 	do(t, page, "choose a season", click(cancel), click(shelf("series")), click(collection("Dark")), click(`#seasons [data-season="2"]`), click(more), click(of("convert-season")))

@@ -384,6 +384,18 @@ export const cancelJob = (/** @type {string} */ id) => call(`/jobs/${enc(id)}`, 
 export const retryJob = (/** @type {string} */ id) => call(`/jobs/${enc(id)}/retry`, { method: 'POST' });
 export const setPriority = (/** @type {string} */ id, /** @type {string} */ priority) => call(`/jobs/${enc(id)}`, { method: 'PATCH', json: { priority } });
 export const queueStats = () => call('/queue/stats');
+export const batches = async () => (await call('/batches', { quiet: true })).batches;
+export const cancelBatch = (/** @type {string} */ id) => call(`/batches/${enc(id)}`, { method: 'DELETE', repeats: true });
+export const tempFiles = async () => (await call('/temp-files', { quiet: true })).files;
+/** @type {(id: string) => Promise<{id: string, name: string}>} */
+export const keepTempFile = (id) => call(`/temp-files/${enc(id)}/keep`, { method: 'POST', repeats: true });
+export const deleteTempFile = (/** @type {string} */ id) => call(`/temp-files/${enc(id)}`, { method: 'DELETE', repeats: true });
+
+/** A URL that needs no cookie, and so works on any node. Asking for it also shows whether the file still exists. @param {string} path */
+const signedURL = async (path) => new URL((await call(`${path}/url`, { method: 'POST', repeats: true })).url, apiOrigin).href;
+export const tempFileURL = (/** @type {string} */ id) => signedURL(`/temp-files/${enc(id)}`);
+/** The URL of a zip file with the results of a batch. */
+export const batchURL = (/** @type {string} */ id) => signedURL(`/batches/${enc(id)}`);
 
 // Shares
 

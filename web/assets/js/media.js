@@ -5,7 +5,6 @@ import { addressOf } from './router.js';
 import * as api from './api.js';
 import { channel } from './channel.js';
 import { known } from './conversions/formats.js';
-import { h } from './ui/dom.js';
 import { toast } from './ui/frame.js';
 import { t } from './i18n.js';
 
@@ -153,6 +152,14 @@ export const wide = (item) => ({ kind: item.kind, poster: item.landscape ?? item
  */
 export const posterOf = ({ poster }, size) => (poster ? `${poster}${poster.includes('?') ? '&' : '?'}size=${size}` : '');
 
+/** Downloads a URL under the file name that the node sends, or else under `name`. @param {string} address */
+export function saveFrom(address, name = '') {
+  const link = Object.assign(document.createElement('a'), { href: address, download: name, hidden: true });
+  document.body.append(link);
+  link.click();
+  link.remove();
+}
+
 /**
  * Downloads an item's file.
  * @param {Item} item
@@ -160,10 +167,7 @@ export const posterOf = ({ poster }, size) => (poster ? `${poster}${poster.inclu
 export async function download(item) {
   try {
     const url = await api.mediaURL(item);
-    const link = h('a', { href: `${url}${url.includes('?') ? '&' : '?'}download=1`, download: '', rel: 'noopener' });
-    document.body.append(link);
-    link.click();
-    link.remove();
+    saveFrom(`${url}${url.includes('?') ? '&' : '?'}download=1`);
   } catch (error) {
     toast(error.message, 'bad');
   }

@@ -17,7 +17,7 @@
 
 import { h, render } from '../vendor/preact/preact.js';
 import { effect } from '../vendor/preact/signals.js';
-import { playAt } from './library/actions.js';
+import './library/actions.js';
 import './offline.js';
 import * as api from './api.js';
 import './player/captions.js';
@@ -27,12 +27,13 @@ import { openConvert } from './conversions/convert.js';
 import { converted } from './conversions/submit.js';
 import { byId } from './ui/dom.js';
 import './conversions/notifications.js';
+import './conversions/outputs.js';
 import { startFrame, toast } from './ui/frame.js';
 import { applyStatsEvent } from './library/homenotes.js';
 import { openPlayback } from './player/playbackinfo.js';
 import { t } from './i18n.js';
 import { startJobDetails } from './conversions/jobdetails.js';
-import { applyJobEvent, applyQueueEvent, jobs, loadJobsSoon, loadStats, loadStatsSoon, outputAction } from './conversions/jobs.js';
+import { applyJobEvent, applyQueueEvent, jobs, loadJobsSoon, loadStats, loadStatsSoon } from './conversions/jobs.js';
 import './ui/backbutton.js';
 import { follow } from './live.js';
 import { applyMediaEvent, refresh, refreshFolders } from './library/lists.js';
@@ -84,7 +85,6 @@ startSession();
 function wire() {
   mediaGone.on((/** @type {{id: string}} */ item) => gone(item.id));
   converted.on(() => { loadJobsSoon(); loadStatsSoon(); });
-  outputAction.on(useOutput);
   api.delayed.on((/** @type {number} */ seconds) => { if (seconds > 3) toast(t('many.wait')); });
   signedIn.on(begin);
   signedOut.on(() => { live?.stop(); live = null; });
@@ -139,20 +139,4 @@ async function loadScope() {
   const now = await api.me().catch(() => null); // the next event tries again
   const before = user.peek();
   if (now && before && now.username === before.username && now.whose !== before.whose) user.value = { ...before, whose: now.whose };
-}
-
-/**
- * Plays, shares or downloads the output of a job.
- * @param {string} action
- * @param {import('./conversions/jobs.js').Job} job
- */
-async function useOutput(action, { output_id: id, output_file: name = '' }) {
-  try {
-    const item = await api.media(id || name); // it may have been renamed
-    if (action === 'play') playAt([item], 0);
-    else if (action === 'share') openShare(item);
-    else download(item);
-  } catch (error) {
-    toast(error.status === 404 ? t('jobs.outputGone', { name }) : error.message, 'bad');
-  }
 }

@@ -4,6 +4,7 @@
 // For tests and scripts: #conversion-parts [data-part=jobs|rules|presets|webhooks].
 
 import { h } from '../../vendor/preact/preact.js';
+import { Batches } from './batches.js';
 import { Conversions } from './conversions.js';
 import { t } from '../i18n.js';
 import { Presets } from './presets.js';
@@ -31,6 +32,7 @@ export function ConversionParts() {
       key: name, href: addressOf('conversions', name === 'jobs' ? {} : { part: name }), 'data-part': name, 'aria-current': name === chosen ? 'page' : undefined,
     }, t(name === 'jobs' ? 'automation.jobs' : `${name}.title`)))),
     mayAutomate && chosen === 'jobs' && h(Tray, { key: 'tray' }),
+    mayAutomate && chosen === 'jobs' && h(Batches, { key: 'batches' }),
     h(parts[chosen], { key: chosen }),
   ];
 }

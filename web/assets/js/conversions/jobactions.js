@@ -1,5 +1,7 @@
 // @ts-check
 // The buttons of a job in the list.
+//
+// For tests and scripts: a temporary result has .job-expiry and [data-action=keep|discard].
 
 import { h } from '../../vendor/preact/preact.js';
 import { Button, Select } from '../ui/components.js';
@@ -8,17 +10,33 @@ import { openJob } from './jobdetails.js';
 import { cancel, outputAction, retry, setPriority } from './jobs.js';
 import { isOver } from './jobtext.js';
 import { offered } from './priority.js';
+import { expiryText } from './tempfiles.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
 
-/** @param {{job: Job}} props */
+/** The buttons, and when a temporary result expires. @param {{job: Job}} props */
 export function Actions({ job }) {
-  const output = job.status === 'completed' && job.output_file;
+  const isTemporary = job.temporary && job.status === 'completed' && !job.output_file && !job.expected;
+  return [
+    isTemporary && h('p', { key: 'expiry', class: 'small muted job-expiry' }, job.result ? expiryText(job.result) : t('temp.resultGone')),
+    h(Buttons, { key: 'buttons', job }),
+  ];
+}
+
+/** @param {{job: Job}} props */
+function Buttons({ job }) {
+  const { result } = job;
+  const output = job.status === 'completed' && (job.output_file || result);
+  const use = (/** @type {string} */ action) => () => new Promise((done) => { outputAction.emit(action, job, done); });
   const over = isOver(job);
   return h('div', { class: 'job-actions' },
     output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
-      key: action, icon: action, action, class: 'compact', run: () => outputAction.emit(action, job),
+      key: action, icon: action, action, class: 'compact', run: use(action),
     }, t(text))),
+    result && [
+      h(Button, { key: 'keep', icon: 'plus', action: 'keep', class: 'compact', run: use('keep') }, t('temp.keep')),
+      h(Button, { key: 'discard', icon: 'trash', action: 'discard', class: 'compact', run: use('discard') }, t('temp.delete')),
+    ],
     job.status === 'failed' &&
       !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
     !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),

@@ -20,6 +20,9 @@ import { List } from '../store.js';
  * @property {string} output_format
  * @property {string} [output_file] the name that it was given
  * @property {string} [output_id]
+ * @property {boolean} [temporary] it has a result instead of an output, until that is kept
+ * @property {import('./tempfiles.js').TempFile} [result]
+ * @property {string} [batch]
  * @property {string} created_at
  * @property {string} [started_at]
  * @property {string} [completed_at]
@@ -52,7 +55,7 @@ import { List } from '../store.js';
 
 /** @typedef {{queue_length: number, total_jobs: number, canceled?: number, stats: Record<string, number>}} Stats */
 
-/** Emitted with (action, job) when the user wants to play, download or share a job's output. */
+/** Emitted with (action, job, done) when the user wants to play, download, share, keep or discard a job's output. */
 export const outputAction = channel();
 
 /** The status of a job as the page shows it. The API counts cancelled jobs as failed. @param {Job} job */

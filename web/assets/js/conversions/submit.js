@@ -14,7 +14,7 @@ import { refusalText } from '../nodetext.js';
  * @property {boolean} [temporary] it is not in the library
  */
 
-/** Emitted when conversions have been accepted, with the ids of the jobs and of their files. */
+/** Emitted when conversions have been accepted, with the ids of the jobs, those of their files, and that of their batch or ''. */
 export const converted = channel();
 
 const most = 500; // files per API call
@@ -37,31 +37,35 @@ const scopeOf = ({ temporary }) => (temporary ? { temporary, key: newID() } : {}
  * Requests the conversion of some files. Never rejects: wrong is the last error that refused a whole request.
  * @param {Input[]} all
  * @param {object | undefined} ask the body of POST /convert, without the input
+ * @param {string} [batch] for files that belong together, but are sent in several calls
  */
-export async function convertMany(all, ask) {
+export async function convertMany(all, ask, batch = all.length > 1 ? newID() : '') {
   /** @type {{item: Input, why: string}[]} */
   const refused = [];
-  /** @type {[string[], string[]]} */
-  const [accepted, files] = [[], []];
+  /** @type {Map<string, string>} */
+  const accepted = new Map(); // id of the job -> id of its file
   /** @type {(Error & {body?: {field?: string}}) | null} */
   let wrong = null;
-  for (const part of partsOf(all)) {
+  const parts = partsOf(all);
+  for (const part of parts) {
     try {
       /** @type {{jobs: {job_id: string, error?: string}[]}} */
-      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask, ...scopeOf(part[0]) });
+      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask, ...scopeOf(part[0]), ...(batch && { batch }) });
       for (const [i, job] of jobs.entries()) {
-        if (job.error) {
-          refused.push({ item: part[i], why: refusalText(job.error) });
-          continue;
-        }
-        accepted.push(job.job_id);
-        files.push(part[i].id);
+        if (job.error) refused.push({ item: part[i], why: refusalText(job.error) });
+        else if (accepted.has(job.job_id)) parts.push([part[i]]); // temporary files with the same content got one job
+        else accepted.set(job.job_id, part[i].id);
       }
     } catch (error) {
+      if (batch && error.body?.field === 'batch') { // not all nodes are upgraded
+        batch = '';
+        parts.push(part);
+        continue;
+      }
       wrong = error;
       refused.push(...part.map((item) => ({ item, why: error.message })));
     }
   }
-  if (accepted.length) converted.emit(accepted, files);
-  return { refused, wrong };
+  if (accepted.size) converted.emit([...accepted.keys()], [...accepted.values()], batch);
+  return { refused, wrong, batch };
 }

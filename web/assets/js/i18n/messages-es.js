@@ -191,6 +191,14 @@ export const messages = {
     '{1}: escribe un idioma y un país, como es-MX, o déjalo en blanco para inglés',
   '%q: want your email address or website, or leave it empty': '{1}: escribe tu correo o tu sitio web, o déjalo en blanco',
   'there is no family library yet: choose one under Users, or with malla users house NAME': 'aún no hay biblioteca familiar: elige una en Usuarios',
+  'temporary files can be kept once all nodes are upgraded: download the file, and upload it to your library':
+    'los archivos temporales se podrán guardar cuando todos los nodos estén actualizados: descarga el archivo y súbelo a tu biblioteca',
+  'no such temporary file: it was deleted, or has expired': 'ese archivo temporal no existe: se eliminó o ha caducado',
+  'the temporary input is gone: upload it again, or run malla transcode again':
+    'el original temporal ya no existe: súbelo de nuevo, o vuelve a ejecutar malla transcode',
+  'no such batch': 'ese lote no existe',
+  'this batch has no results: they are not ready, were deleted, or have expired':
+    'este lote no tiene resultados: no están listos, se eliminaron o han caducado',
   'that works once all nodes are upgraded: %s': 'eso funcionará cuando todos los nodos estén actualizados: {1}',
   'there are %d join codes already: use one code for several nodes, or revoke some': 'ya hay {1} códigos: usa uno para varios nodos, o revoca algunos',
   '%s is the last node that is not being drained: its chunks would have nowhere to go':

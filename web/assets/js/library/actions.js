@@ -12,7 +12,7 @@ import { openToOthers } from '../sharing/grants.js';
 import { toggleFavourite } from './favourite.js';
 import { t, tn } from '../i18n.js';
 import { applyMediaEvent, dismiss, keepForLater, markSeen, refreshPlaylists } from './lists.js';
-import { artistPageOf, download, pageOf, tag, titleOf } from '../media.js';
+import { artistPageOf, download, pageOf, saveFrom, tag, titleOf } from '../media.js';
 import { choosePoster } from './coverpicker.js';
 import { beginAt } from '../player/playback.js';
 import { begin, enqueue, now, paused, play, playNext } from '../player/queue.js';
@@ -107,14 +107,6 @@ export function save(items) {
  * @param {() => Promise<Item[]>} all fetches its items
  */
 export const saveCollection = async (kind, id, all) => (api.remoteAPI ? save(await all()) : saveArchive([[kind, id]]));
-
-/** Downloads a URL under the file name that the node sends, or else under `name`. @param {string} address */
-export function saveFrom(address, name = '') {
-  const link = Object.assign(document.createElement('a'), { href: address, download: name, hidden: true });
-  document.body.append(link);
-  link.click();
-  link.remove();
-}
 
 const longest = 4000; // URL length that every proxy accepts
 

@@ -6,7 +6,6 @@
 // #folder-files [data-file=NAME].
 
 import { h } from '../../vendor/preact/preact.js';
-import { saveFrom } from './actions.js';
 import { addressOf, asked } from '../router.js';
 import * as api from '../api.js';
 import { openConvert } from '../conversions/convert.js';
@@ -15,7 +14,7 @@ import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
 import { Items } from './itemlist.js';
 import { asideOf, folderList, refresh, useFolder, useLatest } from './lists.js';
-import { download } from '../media.js';
+import { download, saveFrom } from '../media.js';
 import { contextMenu, MoreButton } from '../ui/menu.js';
 import { PageHead } from './pagehead.js';
 import { Button, icon } from '../ui/components.js';

@@ -4,7 +4,8 @@
 // For tests and scripts: #playlist-new #playlist-import (a file input); #library [data-entry=ID] with [data-action=move].
 
 import { h } from '../../vendor/preact/preact.js';
-import { offersForAll, saveCollection, saveFrom } from './actions.js';
+import { offersForAll, saveCollection } from './actions.js';
+import { saveFrom } from '../media.js';
 import { addressOf, go } from '../router.js';
 import * as api from '../api.js';
 import { CollectionCard, CollectionPage, Heading } from './collections.js';

@@ -4,7 +4,7 @@
 // For tests and scripts: #backup-last, #backup-all, #backup-records.
 
 import { h } from '../../vendor/preact/preact.js';
-import { saveFrom } from '../library/actions.js';
+import { saveFrom } from '../media.js';
 import * as api from '../api.js';
 import { Button, Line, Part } from '../ui/components.js';
 import { dateTime } from '../format.js';

@@ -12,6 +12,7 @@ import { ForOtherDevices } from './loopback.js';
 const longest = 7 * 24 * 60; // minutes
 
 let item = null;
+let keep = null; // moves the item into the library; set while it is a temporary file
 let minutesMade = 0; // lifetime of the link that is shown
 const list = new KeyedList(byId('share-list'), (share) => share.token, makeShare);
 
@@ -29,7 +30,15 @@ export function startShare() {
     busy(byId('share-create'), create);
   });
   byId('share-copy').addEventListener('click', copy);
-  byId('share-more').addEventListener('click', () => { byId('share-dialog').close(); makeLink(item.name, { media: [item.id] }, item.kind === 'video'); });
+  byId('share-more').addEventListener('click', () => busy(byId('share-more'), async () => {
+    try {
+      if (!await enterLibrary()) return;
+      byId('share-dialog').close();
+      makeLink(item.name, { media: [item.id] }, item.kind === 'video');
+    } catch (error) {
+      showMessage(byId('share-error'), error.message);
+    }
+  }));
   for (const id of ['share-link', 'share-file']) byId(id).addEventListener('focus', (event) => event.target.select());
   onLanguage(label);
   label();
@@ -43,6 +52,8 @@ function minutesText(minutes) {
 }
 
 function label() {
+  showMessage(byId('share-keeps'), keep ? t('temp.shareKeeps') : '');
+  setText(byId('share-create'), t(keep ? 'temp.shareCreate' : 'share.create'));
   for (const button of byId('share-presets').children) setText(button, minutesText(Number(button.dataset.minutes)));
   setText(byId('share-copy').lastElementChild, t('share.copy'));
   if (minutesMade) setText(byId('share-expires'), t('share.expires', { span: minutesText(minutesMade) }));
@@ -52,10 +63,28 @@ function showPreset() {
   pressOne(byId('share-presets').children, (button) => button.dataset.minutes === byId('share-minutes').value);
 }
 
+/** Keeps a temporary file, because links lead to items. Returns false if the dialog has moved on to another file. */
+async function enterLibrary() {
+  const file = item;
+  const kept = await keep?.();
+  if (item !== file) return false;
+  if (kept) item = { ...file, ...kept };
+  keep = null;
+  setText(byId('share-name'), item.name);
+  label();
+  return true;
+}
+
 /** Opens the dialog for an item. */
-export function openShare(next) {
-  item = next;
+export const openShare = (next) => open(next, null);
+
+/** Opens the dialog for a temporary file. moveToLibrary returns the id and name of its item. */
+export const openShareOfTempFile = (file, moveToLibrary) => open(file, moveToLibrary);
+
+function open(next, moveToLibrary) {
+  [item, keep] = [next, moveToLibrary];
   minutesMade = 0;
+  label();
   setText(byId('share-name'), item.name);
   byId('share-minutes').value = '60';
   byId('share-result').hidden = true;
@@ -75,6 +104,7 @@ async function create() {
   }
   showMessage(byId('share-error'), '');
   try {
+    if (!await enterLibrary()) return;
     const answer = await api.share(item.id, minutes);
     byId('share-file').value = new URL(answer.url, api.apiOrigin).href;
     byId('share-link').value = new URL(answer.page, api.apiOrigin).href;

@@ -51,11 +51,16 @@ export function toast(text, kind = '', ...actions) {
   })), close);
   close.addEventListener('click', () => el.remove());
   const toasts = byId('toasts');
-  for (const old of [...toasts.children]) if (old.querySelector('p').textContent === text) old.remove();
+  dismissToast(text);
   while (toasts.children.length > 3) toasts.firstElementChild.remove();
   toasts.append(el);
   const leave = () => (el.matches(':hover, :focus-within') ? setTimeout(leave, 1000) : el.remove());
   setTimeout(leave, kind === 'bad' || actions.length ? 9000 : 5000);
+}
+
+/** Removes the toast with a text, if it is shown. @param {string} text */
+export function dismissToast(text) {
+  for (const old of [...byId('toasts').children]) if (old.querySelector('p').textContent === text) old.remove();
 }
 
 /** Runs an action and shows a success or error toast. @param {() => Promise<unknown>} what @param {string} done */

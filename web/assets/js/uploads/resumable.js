@@ -4,6 +4,7 @@
 
 import * as api from '../api.js';
 import { findNode, home, nodeChanged } from '../failover.js';
+import { t } from '../i18n.js';
 import { nodeOffline } from '../state.js';
 
 /**
@@ -19,7 +20,7 @@ import { nodeOffline } from '../state.js';
 /** @typedef {(api.Uploaded & {error?: undefined}) | {error: api.ApiError}} Named the result of an upload */
 /** @typedef {{url: string, key: string, size: number, name: string}} Before an upload started before the page was last loaded */
 /**
- * @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept
+ * @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string, temporary?: string}, size: number, creationTime: string}} Kept
  *   the same, as the tus library stores it
  */
 
@@ -95,7 +96,7 @@ const own = home || location.origin; // stays the same after a failover
  * @param {File} file
  * @param {string} user
  */
-async function printOf(file, user) {
+export async function printOf(file, user) {
   const part = 64 << 10;
   let sum = 0x811c9dc5; // FNV-1a
   for (const from of [0, Math.floor(file.size / 2), Math.max(0, file.size - part)]) {
@@ -119,16 +120,19 @@ export class Sending {
    * @param {string} user
    * @param {Hears} hears
    * @param {string} [path] the file's relative path, used as a fallback for missing tags
-   * @param {{beside?: boolean, replace?: boolean}} [how] beside: it is not a media file; replace: overwrite any file at that path
+   * @param {{beside?: boolean, replace?: boolean, temporary?: boolean}} [how] beside: it is not a media file; replace: overwrite any file at that
+   *   path; temporary: it stays out of the library
    */
-  constructor(file, user, hears, path = '', { beside = false, replace = false } = {}) {
+  constructor(file, user, hears, path = '', { beside = false, replace = false, temporary = false } = {}) {
     this.#size = file.size;
+    // A mesh refuses temporary files until all its nodes are upgraded.
+    const isUnsupported = (/** @type {any} */ error) => temporary && statusOf(error) === 409 && error.originalRequest?.getMethod() === 'POST';
     this.#tus = new tus.Upload(file, {
       ...options(),
       chunkSize: fits,
       metadata: {
         filename: file.name, written: new Date(file.lastModified).toISOString(), ...(path && { relativePath: path }),
-        ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }),
+        ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }), ...(temporary && { temporary: 'true' }),
       },
       fingerprint: () => printOf(file, user),
       onUploadUrlAvailable: () => mine.add(pathOf(this.#tus.url)),
@@ -139,7 +143,7 @@ export class Sending {
       },
       onShouldRetry: (/** @type {any} */ error) => {
         if (byProxy(error)) return this.#takeLess(hears);
-        const again = passing(statusOf(error));
+        const again = passing(statusOf(error)) && !isUnsupported(error);
         if (statusOf(error) === 0) findNode();
         if (statusOf(error) === 0 && this.#tus.options.chunkSize > fits) {
           this.#broke = this.#tus.options.chunkSize;
@@ -162,6 +166,7 @@ export class Sending {
       onError: (/** @type {any} */ error) => {
         this.#runs = false;
         const status = statusOf(error);
+        if (isUnsupported(error)) return hears.failed(new api.ApiError(status, t('temp.unsupported')), { lasting: true, signIn: false });
         if (lasting(status)) this.#forget();
         hears.failed(reason(error), { lasting: lasting(status), signIn: status === 401 });
       },
@@ -302,8 +307,8 @@ export async function waitForName({ url, key, size }, hears, ended) {
 const storage = () => tus.defaultOptions.urlStorage;
 
 /**
- * Returns this user's unfinished uploads to this node: {name, size, sent, url, key, is(file)}. Leaves out those that another tab is sending
- * and those that the node no longer knows. result is set if the upload has ended; saving, if all bytes may have arrived but there is no
+ * Returns this user's unfinished uploads to this node: {name, temporary, size, sent, url, key, is(file)}. Leaves out those that another tab is
+ * sending and those that the node no longer knows. result is set if the upload has ended; saving, if all bytes may have arrived but there is no
  * result yet.
  * @param {string} user
  */
@@ -320,7 +325,10 @@ export async function unfinished(user) {
 
 /** @param {Kept} kept */
 async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creationTime }) {
-  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, startedAt: Date.parse(creationTime) || 0, result: null, saving: false };
+  const one = {
+    name: metadata?.filename ?? '', temporary: metadata?.temporary === 'true', size, sent: 0, url, key, startedAt: Date.parse(creationTime) || 0,
+    result: null, saving: false,
+  };
   try {
     const { sent, ...result } = await api.uploadOffset(url);
     if (!result.media && !result.waiting) return { ...one, sent, saving: sent >= size };

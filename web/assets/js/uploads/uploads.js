@@ -1,7 +1,7 @@
 // @ts-check
 // The upload queue for picked or dropped files and folders. Several upload at once, and each can be paused or cancelled. Uploads left
 // unfinished by an earlier page load are listed too: a page cannot reopen a file by itself, so they resume when the user picks the file
-// again.
+// again. Files that are added on the Conversions view become temporary files, which stay out of the library.
 //
 // For tests and scripts: #file-input #folder-input; #uploads-fold; #uploads [data-upload=NAME][data-state=waiting|sending|saving|paused|unfinished|
 // unsynced|done|failed|cancelled] with [data-action=pause|again|cancel].
@@ -20,7 +20,8 @@ import { keys } from '../ui/listkeys.js';
 import { Button, icon } from '../ui/components.js';
 import { placeOfText, showText } from '../player/captionsettings.js';
 import { importFile } from '../library/playlistfile.js';
-import { giveUp, loadLibrary, needsMesh, Sending, unfinished, waitForName } from './resumable.js';
+import { giveUp, loadLibrary, needsMesh, printOf, Sending, unfinished, waitForName } from './resumable.js';
+import { addressOf, asked, go, view } from '../router.js';
 import { Rows } from '../ui/virtuallist.js';
 import { currentUser, signedIn, signedOut } from '../session.js';
 import { openSheet } from '../ui/dialog.js';
@@ -44,6 +45,7 @@ const rowHeight = 64; // estimated, in pixels
 
 let counter = 0;
 let maySend = false; // somebody is signed in
+let askedFor = /** @type {Upload | null} */ (null); // the unfinished upload for which the file picker is open
 let warnedOfLimit = false; // the proxy's size limit was reported
 
 /** The upload of one file. Update it with change(), which redraws its row. */
@@ -57,7 +59,8 @@ export class Upload {
   offline = false; // it is retried when the device or the node is back online
   broken = false; // the connection broke and is being retried
   savedAs = '';
-  media = ''; // id of its item, once it is in the library
+  media = ''; // id of its item or temporary file, once it has arrived
+  temporary = false;
   id = ''; // of its waiting upload
   file = /** @type {File | null} */ (null);
   path = ''; // in the folder that was chosen
@@ -101,7 +104,7 @@ const uploads = signal(/** @type {Upload[]} */ ([])); // the oldest first
 const isFolded = signal(matchMedia('(max-width: 47.5em)').matches); // the panel would cover most of the library on a phone
 /** Counts the state changes of all uploads. */
 export const states = signal(0);
-/** Emitted with new uploads of media files, and an object that is the same for all of one drop. */
+/** Emitted with new and resumed uploads of media files, and an object that is the same for all of one drop. */
 export const queued = channel();
 
 /** How many there are in each state. */
@@ -172,18 +175,26 @@ async function findUnfinished() {
   const all = await unfinished(currentUser().username);
   for (const before of all.sort((a, b) => a.startedAt - b.startedAt)) {
     if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
-    const upload = new Upload(before.name, before.size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
+    const { name, size, sent, temporary } = before;
+    const upload = new Upload(name, size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent, temporary, before });
     uploads.value = [...uploads.peek(), upload];
+    if (temporary && upload.state === 'saving') queued.emit([upload], upload);
     if (before.result) hearsFor(upload).done(before.result);
     if (before.saving) waitForName(before, hearsFor(upload), () => upload.state !== 'saving');
   }
 }
 
+/** Whether files that are added now are only for converting. */
+const addsTemporary = () => view.value === 'conversions';
+
 /**
  * Queues files for upload, and reports the ones that are skipped.
  * @param {(File | DataTransferItem)[]} chosen
+ * @param {Upload | null} [wanted] the unfinished upload whose file the user was asked for
  */
-async function add(chosen) {
+async function add(chosen, wanted = null) {
+  const temporary = addsTemporary();
+  if (temporary && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
   /** @type {import('./skipped.js').Skipped[]} */
   const skipped = [];
   /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
@@ -191,18 +202,28 @@ async function add(chosen) {
   const parts = filesOf(chosen, (path) => skip(path, 'unreadable'));
   const above = shownFolder(); // uploads go into the folder that is shown
   await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
+  const stored = temporary && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
   for await (const part of parts) {
     const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
     for (const found of part) {
       const { file } = found;
-      const text = placeOfText(found);
+      if (temporary && (skippedByName(found) || !isMedia(found))) { // covers, subtitles and playlists would go into the library
+        skip(found.path || file.name, skippedByName(found) || 'noMedia');
+        continue;
+      }
+      const text = !temporary && placeOfText(found);
       const path = text || (above && `${above}/${found.path || file.name}`) || found.path;
       const beside = Boolean(text) || !isMedia(found); // a cover, subtitles, a booklet
       const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
       if (isPlaylist(found)) importFile(file);
       else if (reason) skip(found.path || file.name, reason);
-      else if (!(await goesOn(found, resumed))) fresh.push(new Upload(file.name, file.size,
-        { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
+      else if (!(await goesOn(found, resumed, (upload) => upload.temporary === temporary || upload === wanted))) {
+        const upload = new Upload(file.name, file.size, {
+          file, temporary, ...(!temporary && { path, beside }), ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }),
+        });
+        const twin = temporary && await earlierCopy(upload, file, stored);
+        (twin ? resumed : fresh).push(twin || upload);
+      }
     }
     uploads.value = [...uploads.peek(), ...fresh];
     if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);
@@ -210,6 +231,22 @@ async function add(chosen) {
   }
   if (skipped.length === 1) toast(t('skipped.file', { name: skipped[0].path, reason: skipped[0].reason }));
   else if (skipped.length) toast(tn('skipped.count', skipped.length), '', { label: t('details.title'), run: () => showSkipped(skipped) });
+}
+
+const sentBefore = /** @type {Map<string, Upload>} */ (new Map()); // temporary uploads, by the fingerprint of their file
+
+/**
+ * Returns an upload that makes a new temporary one unnecessary. Otherwise it remembers the new one.
+ * @param {Upload} upload
+ * @param {File} file
+ * @param {{id: string}[]} stored the user's temporary files
+ */
+async function earlierCopy(upload, file, stored) {
+  const print = await printOf(file, currentUser().username);
+  const twin = sentBefore.get(print);
+  if (twin && (twin.isActive || twin.state === 'paused' || stored.some(({ id }) => id === twin.media))) return twin;
+  sentBefore.set(print, upload);
+  return null;
 }
 
 /**
@@ -226,10 +263,11 @@ export function sendBeside(file, path) {
  * Resumes an unfinished upload if the file matches it. Returns whether it did.
  * @param {Found} found
  * @param {Upload[]} resumed gets the upload, if it is of a media file
+ * @param {(upload: Upload) => boolean} suits whether the upload goes where the user wants the file
  */
-async function goesOn(found, resumed) {
+async function goesOn(found, resumed, suits) {
   const { file } = found;
-  const started = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name);
+  const started = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name && suits(upload));
   const same = (await Promise.all(started.map((upload) => upload.before.is(file)))).map((is, i) => is && started[i]).find(Boolean);
   same?.change({ file, state: 'waiting' });
   if (same && isMedia(found)) resumed.push(same);
@@ -326,6 +364,9 @@ function stop(upload) {
   pump();
 }
 
+/** Cancels an upload that has not finished. */
+export const cancelUpload = stop;
+
 /**
  * Records an upload's progress, to compute its speed.
  * @param {Upload} upload
@@ -349,14 +390,18 @@ export function ChooseFiles() {
   // Browsers have no MIME type, or a wrong one, for many of these.
   const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
-    add([...(input.files ?? [])]);
+    add([...(input.files ?? [])], askedFor);
+    askedFor = null;
     input.value = ''; // so that the same file can be chosen again
   };
   return [
     h('label', { key: 'folder', class: 'button choose-folder', title: t('upload.folder') }, icon('plus', 'icon-small'), h('span', null, t('upload.folder')),
       h('input', { class: 'visually-hidden', id: 'folder-input', type: 'file', webkitdirectory: true, 'aria-label': t('upload.folder'), onChange })),
     h('label', { key: 'files', class: 'button choose-files', title: t('upload.drop') }, icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
-      h('input', { class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange })),
+      h('input', {
+        class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange,
+        onCancel: () => { askedFor = null; },
+      })),
   ];
 }
 
@@ -406,7 +451,7 @@ function Row({ upload, place }) {
         'aria-label': t('upload.progressName', { name }),
       }),
       h('span', { class: 'small muted upload-status' }, statusText(upload))),
-    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? byInput() : goOn(upload)) },
+    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? askFor(upload) : goOn(upload)) },
       t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
     (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
       tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause',
@@ -418,7 +463,11 @@ function Row({ upload, place }) {
     }));
 }
 
-const byInput = () => document.getElementById('file-input')?.click();
+/** Lets the user pick the file of an unfinished upload. @param {Upload} upload */
+function askFor(upload) {
+  askedFor = upload;
+  document.getElementById('file-input')?.click();
+}
 
 /** @param {Upload} upload */
 function statusText(upload) {
@@ -429,7 +478,7 @@ function statusText(upload) {
     case 'unfinished': return t('upload.unfinished', { progress });
     case 'saving': return t('upload.saving');
     case 'unsynced': return t(ownWaiting.value.get(upload.id)?.state === 'refused' ? 'upload.refused' : 'upload.unsynced');
-    case 'done': return t('upload.saved', { size: bytes(upload.total) });
+    case 'done': return t(upload.temporary ? 'temp.uploaded' : 'upload.saved', { size: bytes(upload.total) });
     case 'cancelled': return t('upload.cancelled');
     case 'failed': return upload.error;
     default: break;

@@ -5,7 +5,7 @@
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
-import { saveFrom } from '../library/actions.js';
+import { saveFrom } from '../media.js';
 import * as api from '../api.js';
 import { Button, icon } from '../ui/components.js';
 import { openSheet } from '../ui/dialog.js';
