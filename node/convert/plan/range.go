@@ -2,7 +2,7 @@ package plan
 
 import (
 	"cmp"
-	"strconv"
+	"fmt"
 
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -54,12 +54,12 @@ func checkTrim(p Plan) error {
 	if full == 0 || p.Input.Estimated {
 		return nil
 	}
-	why := "the file is " + strconv.FormatFloat(full, 'f', 1, 64) + " s long; choose an earlier time"
+	why := fmt.Sprintf("the file is %.1f s long; choose an earlier time", full)
 	switch {
 	case p.From >= full:
 		return &spec.OptionError{Field: "options.from", Reason: why}
 	case p.To > full+ffmpeg.SlackSeconds:
-		return &spec.OptionError{Field: "options.to", Reason: why + " or leave it out"}
+		return &spec.OptionError{Field: "options.to", Reason: fmt.Sprintf("%s or leave it out", why)}
 	}
 	return nil
 }

@@ -224,6 +224,8 @@ export const messages = {
   '%s is not a parameter of %s that malla knows; omit it, or choose from %s': 'malla no conoce {1} como parámetro de {2}: quítalo, o elige entre {3}',
   '%s cannot hold track %s (%s); choose mkv, or use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',
   'must be later than from': 'debe ser posterior al inicio',
+  'the file is %.1f s long; choose an earlier time': 'el archivo dura {1} s: elige un momento anterior',
+  '%s or leave it out': '{1}, o déjalo vacío',
   'the file has no subtitle track; omit this option': 'el archivo no tiene subtítulos: quita esta opción',
   'the file has no such subtitle track; choose one of %s': 'el archivo no tiene esos subtítulos: elige entre {1}',
   'leaves too little of %d×%d pixels; choose smaller numbers': 'deja muy poco de {1}×{2} píxeles: elige números menores',
