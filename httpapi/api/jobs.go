@@ -51,7 +51,7 @@ type Job struct {
 	QueuePosition  int             `json:"queue_position,omitzero"`          // position of a pending job, starting at 1
 	Waiting        string          `json:"waiting_reason,omitempty"`         // why no node can run the job, and what to do; it then has no queue position
 	Speed          float64         `json:"speed,omitzero"`                   // seconds of media converted per second, by all nodes together
-	ETA            *float64        `json:"eta_seconds,omitempty"`            // with upload, audio and assembly; omitted while nothing advances or the node has no majority
+	ETA            *float64        `json:"eta_seconds,omitempty"`            // of all steps; omitted while nothing advances or the node has no majority
 	Segments       int             `json:"segments,omitzero"`                // number of segments that the video is split into
 	SegmentsDone   int             `json:"segments_done,omitzero"`
 	Whole          string          `json:"whole_reason,omitempty"`  // why the video is not split into segments

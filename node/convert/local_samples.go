@@ -98,7 +98,8 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 		return all
 	}
 	const margin = 1 // seconds
-	from, until := to.StillAt(x, to.From+s.Start-margin, false, true), to.StillAt(x, to.From+s.Start+s.Seconds+margin, false, true)
+	from := to.StillAt(x, to.From+s.Start-margin, false, plan.Margins{})
+	until := to.StillAt(x, to.From+s.Start+s.Seconds+margin, false, plan.Margins{})
 	return to.SegmentSpans(x, media.Segment{From: from.From, To: until.To})
 }
 

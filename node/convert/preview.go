@@ -44,7 +44,11 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	if q.At != nil {
 		at = *q.At
 	}
-	still := shown.StillAt(x, at, q.At == nil || q.Thumbnail, !encodes)
+	var margins plan.Margins
+	if encodes {
+		margins = shown.StillMargins(p.cfg.Threads)
+	}
+	still := shown.StillAt(x, at, q.At == nil || q.Thumbnail, margins)
 	preview := api.Preview{At: still.At, SubtitlesHidden: subtitles}
 	if encodes {
 		preview.CRF, preview.Crop = shown.CRF(), shown.Video.CroppedShares()

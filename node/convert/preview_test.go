@@ -74,6 +74,7 @@ func TestPreviewShowsTheSameFrameBeforeAndAfter(t *testing.T) {
 	openGOP := film("open.mkv", "-c:v", "libx264", "-x264-params", "open-gop=1")
 	stream := film("tv.ts", "-c:v", "mpeg2video", "-bf", "2", "-aspect", "16:9")
 	hdr := film("hdr.mp4", "-c:v", "libx264", "-pix_fmt", "yuv420p10le", "-color_trc", "smpte2084", "-color_primaries", "bt2020", "-colorspace", "bt2020nc")
+	large := film("large.mkv", "-t", "3", "-vf", "scale=1920:576:flags=neighbor,setsar=1", "-preset", "ultrafast")
 	type size [2]int
 	for _, row := range []struct {
 		name             string
@@ -91,6 +92,7 @@ func TestPreviewShowsTheSameFrameBeforeAndAfter(t *testing.T) {
 		{"frame rate", openGOP, "mp4", `{"fps": 10}`, 5.02, 125, 2, size{160, 96}, size{160, 96}},
 		{"size", openGOP, "webm", `{"size_mb": 0.1, "preset": "ultrafast"}`, 5.02, 125, 0, size{160, 96}, size{160, 96}},
 		{"not in segments", openGOP, "mkv", `{"video_codec": "ffv1"}`, 5, 125, 1, size{160, 96}, size{160, 96}},
+		{"narrow margins", large, "mp4", `{"preset": "ultrafast"}`, 2.02, 50, 0, size{1920, 576}, size{1920, 576}},
 		{"copy", openGOP, "mp4", `{}`, 5.02, 125, 0, size{160, 96}, size{}},
 		{"anamorphic stream", stream, "mp4", `{}`, 6.02, 150, 0, size{171, 96}, size{171, 96}},
 		{"HDR stays", hdr, "mkv", `{"video_codec": "hevc", "hdr": "keep", "preset": "ultrafast"}`, 3.02, 75, 0, size{160, 96}, size{160, 96}},

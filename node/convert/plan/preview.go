@@ -21,29 +21,36 @@ type Still struct {
 	At    float64 // seconds in the input
 }
 
-// stillMargin is the number of frames on each side of a still that is compared.
-const stillMargin = 14
+// Margins are the numbers of frames that are encoded around a still.
+type Margins struct{ Before, After int }
+
+// StillMargins returns the margins for a machine with that many threads. With the wide ones, a still has about the quality
+// that it gets in the whole video. The narrow ones take half the time, and are off by about 1 dB of PSNR.
+func (p Plan) StillMargins(threads int) Margins {
+	if p.Video.Source.Width*p.Video.Source.Height > max(threads, 1)*1920*1080/4 {
+		return Margins{Before: 4, After: 8}
+	}
+	return Margins{Before: 14, After: 14}
+}
 
 // StillAt returns the still at a time of an untrimmed video. x comes from [Plan.Cuttable]. With nearKeyframe, it moves back to where
-// the fewest frames must be decoded. alone leaves out the frames around it. It is pure.
-func (p Plan) StillAt(x media.Index, at float64, nearKeyframe, alone bool) Still {
-	margin, rate := stillMargin, cmp.Or(p.Video.Source.FPS, media.DefaultFPS)
-	if alone {
-		margin = 0
-	}
-	around := int(math.Ceil(float64(margin) / p.Video.framesPerInput()))
+// the fewest frames must be decoded. It is pure.
+func (p Plan) StillAt(x media.Index, at float64, nearKeyframe bool, m Margins) Still {
+	rate := cmp.Or(p.Video.Source.FPS, media.DefaultFPS)
+	inInput := func(frames int) int { return int(math.Ceil(float64(frames) / p.Video.framesPerInput())) }
+	lead, tail := inInput(m.Before), inInput(m.After)
 	if len(x.Pictures) == 0 {
 		at = max(0, min(at, p.videoSeconds()-2/rate))
-		start := max(0, at-float64(around)/rate)
-		part := Sample{Start: ffmpeg.Micro(start), Seconds: ffmpeg.Micro(at - start + float64(around+2)/rate)}
+		start := max(0, at-float64(lead)/rate)
+		part := Sample{Start: ffmpeg.Micro(start), Seconds: ffmpeg.Micro(at - start + float64(tail+2)/rate)}
 		return Still{part, int((at-start)*p.Video.rate() + 0.5), at}
 	}
 	last := len(x.Pictures) - 1
 	frame := sort.Search(last, func(i int) bool { return x.Micros(i+1)-x.FileStart > ffmpeg.Micros(at) })
 	if key, ok := x.KeyAt(frame); ok && nearKeyframe {
-		frame = min(key.Picture+around, last)
+		frame = min(key.Picture+lead, last)
 	}
-	part := media.Segment{From: max(0, frame-around), To: min(frame+around, last) + 1}
+	part := media.Segment{From: max(0, frame-lead), To: min(frame+tail, last) + 1}
 	before := float64(frame - part.From)
 	if p.Video.FPS != 0 {
 		before = p.Video.FPS * float64(x.Micros(frame)-x.Micros(part.From)) / 1e6

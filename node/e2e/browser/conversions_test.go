@@ -101,7 +101,8 @@ func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 	becomes(t, page, "it has its own figure", `[...document.querySelector('#queue-stats').children].map((one) => one.textContent).slice(3).join()`, "Failed0,Cancelled1,Total1")
 	do(t, page, "ask for each", chromedp.SetValue(chromedp.CSS("#jobs-filter"), "failed"), absent("#jobs [data-job]"),
 		chromedp.SetValue(chromedp.CSS("#jobs-filter"), "cancelled"), visible("#jobs [data-job]"))
-	do(t, page, "convert two, and cancel all", chooseFiles(nodetest.File(t, "a.wav", tune("A", "", "", "")), nodetest.File(t, "b.wav", tune("B", "", "", ""))),
+	do(t, page, "convert two, and cancel all",
+		chooseFiles(nodetest.File(t, "a.wav", tune("A", "", "", "")), nodetest.File(t, "b.wav", tune("B", "", "", ""))),
 		visible("#tray-keep"), click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"))
 	becomes(t, page, "both are cancelled", `String(document.querySelectorAll('#jobs [data-job]').length)`, "3")
 	noComplaints(t, page)
@@ -149,7 +150,8 @@ func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
 	usable(t, page, "a running conversion")
 	do(t, page, "see it finish", visible(`#jobs [data-action="download"]`), absent(`.spread rect:not([data-state="finished"])`), present(".spread rect"))
 	noComplaints(t, page)
-	do(t, page, "open its details", chromedp.Reload(), click(`#jobs [data-action="details"]`), present(`#job-work .spread rect`), present(`[data-chart="size"] rect + rect`))
+	do(t, page, "open its details", chromedp.Reload(), click(`#jobs [data-action="details"]`),
+		present(`#job-work .spread rect`), present(`[data-chart="size"] rect + rect`))
 	mentions(t, page, "#job-pieces", "Segment 1"+"0:00–")
 }
 

@@ -96,7 +96,7 @@ func firstComparison(ctx context.Context, s settings, out *report) (err error) {
 		{"first comparison", ms(median(compared)), ms(quantile(compared, 1)), ratio(median(compared) / median(bare)), ms(comparisonLimit),
 			out.atMost(median(compared), comparisonLimit)},
 		{"first estimate", ms(median(estimated)), ms(quantile(estimated, 1)), ratio(median(estimated) / median(bare)), "", ""},
-		{"ffmpeg alone encodes as many frames", ms(median(bare)), ms(quantile(bare, 1)), "", "", ""},
+		{"ffmpeg alone seeks and encodes 29 frames", ms(median(bare)), ms(quantile(bare, 1)), "", "", ""},
 	})
 	return nil
 }

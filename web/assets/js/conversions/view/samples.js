@@ -75,6 +75,7 @@ export class Samples {
 
   #planned = signal(''); // the request of the plan
   #previewed = signal(''); // the question of the preview
+  #compared = signal(''); // the last request for which a picture was shown
   #crf = signal(0); // that an estimate has found
   #pinned = /** @type {number | null} */ (null); // the position that the node chose
   #draft;
@@ -121,7 +122,14 @@ export class Samples {
       [this.preview.value, this.#previewed.value] = [preview, JSON.stringify(question)];
     }, (error) => { this.previewFailure.value = refusalOf(error).text; }, () => (this.position.peek() === null ? 0 : typing / 2));
 
-    const planned = () => (this.isPlanned.value && this.plan.value ? { output_format: this.plan.value.output_format, options: this.plan.value.options } : null);
+    // The estimate would take processors from the picture, so it waits for that, unless the picture needs its CRF.
+    const releasing = effect(() => {
+      if (this.isPlanned.value && (this.isShown.value || this.previewFailure.value || this.plan.value?.finds_crf)) this.#compared.value = this.#planned.value;
+    });
+    const planned = () => {
+      const { output_format: format, options } = this.plan.value ?? {};
+      return this.isPlanned.value && this.#compared.value === this.#planned.value ? { output_format: format, options } : null;
+    };
     const forgetting = effect(() => { if (!this.isPlanned.value) [this.estimate.value, this.estimateFailure.value, this.#crf.value] = [null, '', 0]; });
     const estimating = whenever(planned, (request, cancelled) => this.#refine(request, cancelled), (error) => {
       this.estimateFailure.value = refusalOf(error).text;
@@ -134,7 +142,7 @@ export class Samples {
         this.thumbnails.value = [...this.thumbnails.peek(), addressOf(original)];
       }
     }, () => {}); // the timeline works without them
-    return () => [planning, previewing, forgetting, estimating, drawing].forEach((stop) => stop());
+    return () => [planning, previewing, releasing, forgetting, estimating, drawing].forEach((stop) => stop());
   }
 
   /** Improves the estimate until the node has taken all its samples. @param {object} request @param {AbortSignal} cancelled */
