@@ -65,7 +65,9 @@ func TestConversionOfDroppedFilesStaysOutOfTheLibrary(t *testing.T) {
 	_, page, ana := signedIn(t)
 	song := nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))
 	do(t, page, "drop a song", click(link("conversions")), chooseFiles(song), visible("#tray-more"))
-	do(t, page, "drop it again, with another", chooseFiles(song, nodetest.File(t, "noon.wav", tune("Noon", "", "", ""))), visible(`#tray [data-name="noon.wav"]`), visible("#tray-more"))
+	do(t, page, "see no buttons that promise the library", hidden("#add .choose-files"), hidden("#add .choose-folder"))
+	do(t, page, "drop it again, with another", chooseFiles(song, nodetest.File(t, "noon.wav", tune("Noon", "", "", ""))),
+		visible(`#tray [data-name="noon.wav"]`), visible("#tray-more"))
 	becomes(t, page, "each waits once", `String(document.querySelectorAll('#tray [data-name]').length)`, "2")
 	do(t, page, "reload", chromedp.Reload(), visible(`#tray [data-name="noon.wav"]`))
 	eval[bool](t, page, listen)

@@ -96,6 +96,7 @@ export default {
   'tray.drop': 'Drop files here to convert them',
   'tray.hint': 'For what is in your library, choose Convert in the menu of a file, album, series or folder.',
   'tray.pick': 'Choose files',
+  'tray.pickFolder': 'Choose a folder',
   'tray.choose.one': 'Convert it to',
   'tray.choose.other': 'Convert these {n} files to',
   'tray.others.one': 'and {n} more',

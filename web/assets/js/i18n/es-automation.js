@@ -96,6 +96,7 @@ export default {
   'tray.drop': 'Suelta aquí archivos para convertirlos',
   'tray.hint': 'Para lo que ya tienes, elige Convertir en el menú de un archivo, álbum, serie o carpeta.',
   'tray.pick': 'Elegir archivos',
+  'tray.pickFolder': 'Elegir una carpeta',
   'tray.choose.one': 'Convertirlo a',
   'tray.choose.other': 'Convertir estos {n} archivos a',
   'tray.others.one': 'y {n} más',

@@ -394,10 +394,13 @@ export function ChooseFiles() {
     askedFor = null;
     input.value = ''; // so that the same file can be chosen again
   };
+  const hidden = addsTemporary(); // their labels promise the library, so the drop zone has buttons of its own
   return [
-    h('label', { key: 'folder', class: 'button choose-folder', title: t('upload.folder') }, icon('plus', 'icon-small'), h('span', null, t('upload.folder')),
+    h('label', { key: 'folder', class: 'button choose-folder', title: t('upload.folder'), hidden },
+      icon('plus', 'icon-small'), h('span', null, t('upload.folder')),
       h('input', { class: 'visually-hidden', id: 'folder-input', type: 'file', webkitdirectory: true, 'aria-label': t('upload.folder'), onChange })),
-    h('label', { key: 'files', class: 'button choose-files', title: t('upload.drop') }, icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
+    h('label', { key: 'files', class: 'button choose-files', title: t('upload.drop'), hidden },
+      icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
       h('input', {
         class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange,
         onCancel: () => { askedFor = null; },
