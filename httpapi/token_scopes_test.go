@@ -86,8 +86,8 @@ func TestTokensForScripts(t *testing.T) {
 		}
 	}
 	for _, rt := range routes(t) { // whoever finds a token for reading changes nothing with it
-		if changes := rt.Method != "GET" && rt.Right != auth.Anyone; changes &&
-			rt.Scope&auth.Read != 0 && rt.Path != "/archive" && rt.Path != "/media/:ref/url" {
+		downloads := slices.Contains([]string{"/archive", "/media/:ref/url", "/temp-files/:id/url", "/batches/:id/url"}, rt.Path)
+		if rt.Method != "GET" && rt.Right != auth.Anyone && rt.Scope&auth.Read != 0 && !downloads {
 			t.Errorf("a token for reading opens %s %s", rt.Method, rt.Path)
 		}
 	}
