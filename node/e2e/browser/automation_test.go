@@ -8,6 +8,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/e2e"
 	"malla/node/nodetest"
 )
@@ -66,6 +67,13 @@ func TestPresetInABrowser(t *testing.T) {
 	usable(t, page, "the editor of presets")
 	do(t, page, "save it", click(confirm))
 	mentions(t, page, `[data-preset="Kids tablet"]`, "MP4 · Resolution: 720p")
+	if _, err := ana.SavePreset(t.Context(), api.NewPreset{Name: "clip", Format: "mp4", Options: []byte(`{"audio": "2", "to": 30}`)}); err != nil {
+		t.Fatal(err)
+	}
+	do(t, page, "rename one that has a track and an end", chromedp.Reload(), click(`[data-preset="clip"] [data-action="edit"]`),
+		chromedp.SetValue(chromedp.CSS("#sheet-name"), "Trailer"), click(confirm))
+	mentions(t, page, `[data-preset="Trailer"]`, "Audio tracks: 2")
+	mentions(t, page, `[data-preset="Trailer"]`, "To: ")
 	if jobs, err := ana.Jobs(t.Context(), "", 0); err != nil || len(jobs) != 1 || jobs[0].OutputFormat != "flac" {
 		t.Errorf("got %+v, %v, want length 1 and jobs[0].OutputFormat \"flac\"", jobs, err)
 	}

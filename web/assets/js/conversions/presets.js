@@ -34,44 +34,47 @@ export const presetFacts = ({ format, options }) =>
 
 /**
  * Opens the dialog that saves a draft as a preset.
- * @param {{title: string, draft: Draft, old?: Preset, children?: import('../ui/components.js').Children}} about old: the preset that it replaces
+ * @param {object} about
+ * @param {string} about.title
+ * @param {Draft} about.draft
+ * @param {() => Record<string, string>} about.options those to save
+ * @param {Preset} [about.old] the preset that it replaces
+ * @param {import('../ui/components.js').Children} [about.children]
  */
-const openPresetSheet = ({ title, draft, old, children }) => openSheet({
+const openPresetSheet = ({ title, draft, options, old, children }) => openSheet({
   title,
   confirm: t('presets.saveConfirm'),
   async run(fields) {
-    const [name, everybody] = [String(fields.get('name')), fields.has('everybody')];
-    const moves = old && everybody !== (old.source === 'everybody');
+    const [name, everybody] = [String(fields.get('name')), old ? old.source === 'everybody' : fields.has('everybody')];
     /** @type {Preset} */
-    const saved = await api.savePreset({ name, format: draft.format.peek(), options: draft.general.peek(), everybody, renames: moves ? '' : old?.name })
+    const saved = await api.savePreset({ name, format: draft.format.peek(), options: options(), everybody, renames: old?.name })
       .catch((/** @type {Error} */ error) => { throw Object.assign(error, { message: refusalOf(error).text }); });
-    if (moves) await api.deletePreset(old.name, !everybody);
     await loadPresets();
     draft.choosePreset(saved);
   },
   children: [
     h(Field, { key: 'name', name: 'name', label: t('presets.name'), value: old?.name, hint: old ? '' : t('presets.name.hint'), required: true, maxLength: 40 }),
     children,
-    isAdmin() && h(Checkbox, { key: 'everybody', name: 'everybody', defaultChecked: old?.source === 'everybody' }, t('presets.everybody')),
+    isAdmin() && !old && h(Checkbox, { key: 'everybody', name: 'everybody' }, t('presets.everybody')),
   ],
 });
 
 /** Asks for a name, and saves the settings of the Convert dialog under it. @param {Draft} draft */
-export const openSavePreset = (draft) => openPresetSheet({ title: t('presets.save'), draft });
+export const openSavePreset = (draft) => openPresetSheet({ title: t('presets.save'), draft, options: () => draft.general.peek() });
 
 /** @param {Preset} preset */
 const mayChange = ({ source }) => source === 'own' || (source === 'everybody' && isAdmin());
 
-/** Opens the editor for a preset, for a copy of one that cannot be changed, or for a new one. @param {Preset} [preset] */
-function openEditor(preset) {
+/** Opens the editor for a preset, for a copy of one, or for a new one. @param {Preset} [preset] @param {boolean} [copies] */
+function openEditor(preset, copies = false) {
   const draft = new Draft('mp4');
   draft.choosePreset(preset ?? null);
-  const [form, old] = [{ draft, id: 'preset' }, preset && mayChange(preset) ? preset : undefined];
+  const [form, old] = [{ draft, id: 'preset' }, copies ? undefined : preset];
   openPresetSheet({
-    title: t(old ? 'presets.edit' : 'presets.add'), draft, old,
+    title: t(old ? 'presets.edit' : 'presets.add'), draft, old, options: () => draft.values.peek(),
     children: [
       h(FormatField, { key: 'format', form, kinds: ['video', 'audio'] }),
-      h('div', { key: 'options', class: 'option-groups' }, h(OptionGroups, { form, own: { from: null, to: null } })),
+      h('div', { key: 'options', class: 'option-groups' }, h(OptionGroups, { form })),
     ],
   });
 }
@@ -87,9 +90,8 @@ const Row = ({ preset }) => h('li', { class: 'node-row', 'data-preset': preset.n
   h('div', { class: 'grow' },
     h('div', { class: 'name' }, h('bdi', null, purposeText(preset)), h('span', { class: 'badge' }, t('presets.source.' + preset.source))),
     h('p', { class: 'small muted' }, presetFacts(preset))),
-  mayChange(preset)
-    ? h(Button, { icon: 'edit', action: 'edit', label: `${t('presets.edit')} ${preset.name}`, run: () => openEditor(preset) })
-    : h(Button, { icon: 'copy', action: 'copy', label: `${t('presets.copy')} ${purposeText(preset)}`, run: () => openEditor(preset) }),
+  mayChange(preset) && h(Button, { icon: 'edit', action: 'edit', label: `${t('presets.edit')} ${preset.name}`, run: () => openEditor(preset) }),
+  h(Button, { icon: 'copy', action: 'copy', label: `${t('presets.copy')} ${purposeText(preset)}`, run: () => openEditor(preset, true) }),
   mayChange(preset) && h(Button, { icon: 'trash', action: 'delete', label: `${t('presets.delete')} ${preset.name}`, run: () => openDelete(preset) }));
 
 /** The section. */
