@@ -167,13 +167,19 @@ func TestConvertViewShowsWhatWillHappen(t *testing.T) {
 		el.contains(document.elementFromPoint(30, el.getBoundingClientRect().bottom - 10)))(document.querySelector('#convert-error'))`)
 	becomes(t, page, "the view fits a phone", cutOff, "")
 
-	do(t, page, "overrule a preset", setOption("from", ""), chromedp.SetValue(chromedp.CSS("#convert-preset"), "small"))
+	do(t, page, "press Enter in a field", setOption("from", "0:01"), chromedp.SendKeys(chromedp.CSS("#convert-option-from"), kb.Enter), setOption("from", ""))
+	do(t, page, "choose two tracks, and a format that has one", setOption("audio", "1;2"), chromedp.SetValue(chromedp.CSS("#convert-format"), "mp3"),
+		present(`[data-track="audio:2"][data-action-planned="drop"]`), absent("#convert-error"))
+	do(t, page, "leave out the subtitles", chromedp.SetValue(chromedp.CSS("#convert-format"), "mkv"), setOption("audio", ""),
+		click(`[data-track="subtitle:1"] input:checked`), present(`[data-track="subtitle:1"][data-action-planned="drop"]`))
+
+	do(t, page, "overrule a preset", chromedp.SetValue(chromedp.CSS("#convert-preset"), "small"))
 	mentions(t, page, `[data-track="audio:1"] [data-lost="true"]`, "AAC stereo")
 	do(t, page, "with the original's size and channels", setOption("resolution", ""), setOption("channels", ""),
 		click("#convert-submit"), hidden("#convert-dialog"))
 	jobs, err := ana.Jobs(t.Context(), "", 0)
-	if err != nil || len(jobs) != 2 || string(jobs[0].Options) != `{"crf":28}` {
-		t.Errorf("got the jobs %+v, %v, want that of the song, and one with only the CRF of the preset", jobs, err)
+	if err != nil || len(jobs) != 2 || string(jobs[0].Options) != `{"crf":28,"subtitle_languages":"none"}` {
+		t.Errorf("got the jobs %+v, %v, want that of the song, and one with the CRF of the preset and no subtitles", jobs, err)
 	}
 	noComplaints(t, page)
 }

@@ -12,6 +12,9 @@ import { known, optionAbout } from './formats.js';
 const isForOneFile = (name, value) => name === 'from' || name === 'to'
   || (['audio', 'subtitle', 'burn_subtitles'].includes(name) && /^\d+(:default)?(;\d+(:default)?)*$/.test(value));
 
+/** @type {(name: string, value: string) => boolean} */
+const dropsAllTracks = (name, value) => name.endsWith('_languages') && value === 'none';
+
 /** @type {(values: Values, keep: (name: string, value: string) => boolean) => Values} */
 const only = (values, keep) => Object.fromEntries(Object.entries(values).filter(([name, value]) => keep(name, value)));
 
@@ -66,14 +69,15 @@ export class Draft {
 
   /** Replaces the settings with those of a preset, or with the defaults. @param {Preset | null} preset */
   choosePreset(preset) {
-    const own = only(this.values.peek(), isForOneFile);
+    const preceding = asText(this.basis.peek()?.options ?? {});
+    const own = only(this.values.peek(), (name, value) => preceding[name] !== value && (isForOneFile(name, value) || dropsAllTracks(name, value)));
     batch(() => {
       this.#parked = {};
       this.basis.value = preset;
       this.format.value = preset?.format ?? this.format.peek();
       this.values.value = asText(preset?.options ?? {});
       const isFree = (/** @type {string} */ name) => ![name, ...(optionAbout(name)?.conflicts ?? [])].some((other) => other in this.values.peek());
-      this.set(only(own, (name, value) => isFree(name) && accepts(this.#option(name), value)));
+      this.set(only(own, (name, value) => isFree(name) && this.#takes(name, value)));
     });
   }
 
@@ -94,9 +98,10 @@ export class Draft {
     else change();
   }
 
-  /** @param {string} name */
-  #option(name) {
-    return this.options.peek().find((option) => option.name === name);
+  /** Whether the format and its codec take a value. An audio format has exactly one track. @param {string} name @param {string} value */
+  #takes(name, value) {
+    if (this.about.peek()?.kind === 'audio' && ((name === 'audio' && /[;:]/.test(value)) || dropsAllTracks(name, value))) return false;
+    return accepts(this.options.peek().find((option) => option.name === name), value);
   }
 
   /** Changes the format or the codec, and keeps the choices that still apply. @param {() => void} change */
@@ -105,8 +110,8 @@ export class Draft {
       change();
       const all = { ...this.#parked, ...this.values.peek() };
       const choice = `${this.about.peek()?.kind}_codec`; // it decides on the other options
-      this.values.value = only(all, (name, value) => name === choice && accepts(this.#option(name), value));
-      this.values.value = only(all, (name, value) => accepts(this.#option(name), value));
+      this.values.value = only(all, (name, value) => name === choice && this.#takes(name, value));
+      this.values.value = only(all, (name, value) => this.#takes(name, value));
       this.#parked = only(all, (name) => !(name in this.values.peek()));
     });
   }

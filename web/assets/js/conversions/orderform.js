@@ -37,10 +37,10 @@ export const SavePreset = ({ order: { draft } }) =>
   h('button', { id: 'convert-save', class: 'button quiet', type: 'button', onClick: () => openSavePreset(draft) }, t('presets.save'));
 
 /**
- * The form. Its footer never scrolls, so a refusal is always seen.
- * @param {{order: Order, refusal: import('./order.js').Refusal | null, foot: Children, children?: Children}} props
+ * The form. Its footer never scrolls, so a refusal is always seen. With needsButton, Enter in a field does not convert.
+ * @param {{order: Order, refusal: import('./order.js').Refusal | null, foot: Children, needsButton?: boolean, children?: Children}} props
  */
-export function OrderForm({ order, refusal, foot, children }) {
+export function OrderForm({ order, refusal, foot, needsButton, children }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [busy, refusals] = [useSignal(false), useSignal(0)];
   const request = order.draft.request.value;
@@ -61,5 +61,7 @@ export function OrderForm({ order, refusal, foot, children }) {
       order.refused.value.length > 0 && h('ul', { class: 'small refused', id: 'convert-refused', tabIndex: 0 },
         order.refused.value.map(({ item, why }) => h('li', { key: item.id }, h('strong', null, item.name), ` ${why}`))),
       foot,
-      h('button', { class: 'button primary', id: 'convert-submit', 'aria-busy': busy.value || undefined }, t('convert.submit'))));
+      h('button', {
+        class: 'button primary', id: 'convert-submit', 'aria-busy': busy.value || undefined, ...(needsButton && { type: 'button', onClick: submit }),
+      }, t('convert.submit'))));
 }

@@ -82,7 +82,7 @@ export function Comparison({ samples }) {
     })),
     original && h('div', { class: 'comparison-labels' },
       h('span', null, t('compare.original')),
-      h('span', null, result ? t('compare.result') : t(samples.plan.value?.tracks.some(isCopiedVideo) ? 'compare.copied' : 'compare.noVideo'))),
+      h('span', null, t(result ? 'compare.result' : labelOfVideo(samples.plan.value?.tracks ?? [])))),
     original && h(Choice, {
       label: t('compare.zoom'), value: String(zoom.value), choices: ['1', '2', '4'], text: (times) => (times === '1' ? t('compare.fit') : `${times}×`),
       choose: (times) => { zoom.value = Number(times); },
@@ -90,8 +90,11 @@ export function Comparison({ samples }) {
     h('p', { class: 'comparison-status', role: 'status' }, statusText(samples, state)));
 }
 
-/** @param {import('./samples.js').Track} track */
-const isCopiedVideo = ({ type, action }) => type === 'video' && action === 'copy';
+/** The key of the label for the result while there is no sample. @param {import('./samples.js').Track[]} tracks */
+function labelOfVideo(tracks) {
+  const action = tracks.find((track) => track.type === 'video' && track.action !== 'drop')?.action;
+  return !action ? 'compare.noVideo' : action === 'copy' ? 'compare.copied' : 'compare.result';
+}
 
 /** @param {import('./samples.js').Samples} samples @param {string} state */
 function statusText({ refusal, preview, previewFailure }, state) {
