@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
@@ -64,17 +65,17 @@ func TestBatchHasItsResultsInOneZipFile(t *testing.T) {
 	r.Upgrade()
 	jobs := apitest.Read[api.Converting](r.Do(convert).Want(200)).Jobs
 	r.Do(apitest.Request{Method: "POST", Path: "/batches/b/url", As: "ana"}).Want(409)
-	for _, job := range jobs[:2] {
-		r.Assign(job.JobID)
-		r.Finish(job.JobID, "result of "+job.JobID)
+	for i, notes := range [][]state.Note{{{Code: "ends_early"}}, nil} {
+		r.Assign(jobs[i].JobID)
+		r.Finish(jobs[i].JobID, "result of "+jobs[i].JobID, notes...)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/batches/b", As: "ana"}).Want(200)
 	r.Do(apitest.Request{Method: "DELETE", Path: "/media/a_converted.mp3", As: "ana"}).Want(200)
 	list := func() []api.Batch {
 		return apitest.Read[api.BatchList](r.Do(apitest.Request{Method: "GET", Path: "/batches", As: "ana"}).Want(200)).Batches
 	}
-	if all := list(); len(all) != 1 || all[0].Jobs != 3 || all[0].Completed != 2 || all[0].Canceled != 1 || all[0].Results != 1 {
-		t.Errorf("got %+v, want three jobs: two completed, one canceled, and one result", all)
+	if all := list(); len(all) != 1 || all[0].Jobs != 3 || all[0].Completed != 2 || all[0].Canceled != 1 || all[0].Results != 1 || all[0].Flawed != 1 {
+		t.Errorf("got %+v, want three jobs: two completed, one of them flawed, one canceled, and one result", all)
 	}
 	body := r.Do(apitest.Request{Method: "GET", Path: signedAddress(r, "/batches/b")}).Want(200).Body
 	z, err := zip.NewReader(bytes.NewReader(body), int64(len(body)))

@@ -28,6 +28,7 @@ type TempFile struct {
 	Single bool   `json:"single,omitempty"` // it has one copy, and its job keeps the parts
 
 	Written int64 `json:"written,omitempty"` // see [Media]; since [FilmLevel]
+	Held    bool  `json:"held,omitempty"`    // a person will come back to it, so other clients must not delete it; since [FilmLevel]
 }
 
 // AsMedia returns the file in the form that conversions and downloads read.
@@ -67,10 +68,11 @@ type AddTempFile struct {
 	Node     NodeID    `json:"node,omitempty"`    // that received it
 	Confirms blobs.Ref `json:"confirms,omitzero"` // the provisional blob of an [EarlyInput] that has proved right
 	Written  int64     `json:"written,omitempty"`
+	Held     bool      `json:"held,omitempty"`
 }
 
 func (c AddTempFile) level() int {
-	if c.Node != "" || c.Written != 0 || !c.Confirms.IsZero() || c.Content.Blob.Ref.IsProvisional() {
+	if c.Node != "" || c.Written != 0 || c.Held || !c.Confirms.IsZero() || c.Content.Blob.Ref.IsProvisional() {
 		return FilmLevel
 	}
 	return DurableLevel
@@ -92,7 +94,7 @@ func (c AddTempFile) apply(t *tx) (string, error) {
 	if err := t.checkByteQuota(c.Owner, c.Content.Blob.Size); err != nil {
 		return "", err
 	}
-	f := TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At, Node: c.Node, Written: c.Written}
+	f := TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At, Node: c.Node, Written: c.Written, Held: c.Held}
 	return string(c.ID), t.addTempFile(f)
 }
 

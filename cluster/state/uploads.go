@@ -80,7 +80,8 @@ type Arrival struct {
 	Put     *Put      // with Path: accept any file, and store non-media as a sidecar file
 	Place   bool      // without Path: give it its default path at once, not in the next batch
 
-	Temporary bool      // it becomes a [TempFile], for which only Name and Written count
+	Temporary bool      // it becomes a [TempFile], for which only Name, Written and Held count
+	Held      bool      // see [TempFile]
 	Recording uint64    // of a file in a served folder: see [Media]
 	Extends   blobs.Ref // SHA-256 of the earlier version of that file, if data was only appended to it
 }

@@ -11,6 +11,7 @@ type Batch struct {
 	Jobs         int       `json:"jobs"`
 	Active       int       `json:"active"` // pending or processing
 	Completed    int       `json:"completed"`
+	Flawed       int       `json:"flawed"` // those of the completed ones that have flaws
 	Failed       int       `json:"failed"` // without the canceled ones
 	Canceled     int       `json:"canceled"`
 	Results      int       `json:"results"`              // that can be downloaded now

@@ -50,7 +50,7 @@ type KnownInput struct {
 	ID        string `json:"id"` // for input_file
 	Size      int64  `json:"size_bytes"`
 	SHA256    string `json:"sha256"`
-	Temporary bool   `json:"temporary,omitempty"` // it is not in the library
+	Temporary bool   `json:"temporary,omitempty"` // delete it after use: it is neither in the library nor held
 	Served    bool   `json:"served,omitempty"`    // it is in an external folder, and goes offline with its node
 }
 

@@ -26,11 +26,11 @@ func (r *Rig) Assign(job string) {
 }
 
 // Finish completes the task of a job with that output.
-func (r *Rig) Finish(job, content string) {
+func (r *Rig) Finish(job, content string, notes ...state.Note) {
 	r.T.Helper()
 	r.Log.Must(r.T, state.FinishTask{
 		Task: state.TaskID(job + "-t"), Attempt: 1, Output: r.Disk.Content(r.T, content), Media: state.MediaID(rand.Text()),
-		At: r.Clock.Now(),
+		At: r.Clock.Now(), NoteDetails: notes,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
+	"malla/node/convert/note"
 	"malla/node/library"
 )
 
@@ -100,6 +101,9 @@ func batchOf(view *state.View, jobs []*state.Job) api.Batch {
 		switch j.State {
 		case state.Done:
 			b.Completed++
+			if slices.ContainsFunc(j.NoteDetails, func(n state.Note) bool { return note.IsFlaw(n.Code) }) {
+				b.Flawed++
+			}
 		case state.Failed:
 			b.Failed++
 		case state.Canceled:

@@ -250,7 +250,11 @@ func (c call) input(file string, temporary bool) (state.Media, error) {
 	}
 	switch {
 	case !ok:
-		return c.Library().Item(file)
+		item, err := c.Library().Item(file)
+		if temporary && errors.Is(err, state.ErrNotFound) {
+			err = state.Errorf(state.NotFound, "there is no such file in your library, and a temporary one was deleted or has expired: upload it again")
+		}
+		return item, err
 	case !temporary:
 		return state.Media{}, state.InvalidField("temporary", "must be true, because the input is a temporary file")
 	}

@@ -157,7 +157,7 @@ func (c call) findInputs() error {
 	}
 	for f := range view.TempFilesOf(c.UserID()) {
 		if f.From == "" { // a result belongs to the client that waits for it
-			add(new(f.AsMedia()), true)
+			add(new(f.AsMedia()), !f.Held)
 		}
 	}
 	for m := range view.MediaOf(c.UserID()) {

@@ -251,7 +251,7 @@ func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 		file.Written = at.UnixMilli()
 	}
 	if isTemporary(meta) {
-		return state.Arrival{Name: file.Name, Written: file.Written, Temporary: true}, nil
+		return state.Arrival{Name: file.Name, Written: file.Written, Temporary: true, Held: meta["held"] == "true"}, nil
 	}
 	if file.Path != "" {
 		if err := state.CheckPath(file.Path); err != nil {

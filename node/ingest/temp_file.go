@@ -19,7 +19,7 @@ func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state
 	defer l.forget(index)
 	add := state.AddTempFile{ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Uploads: one.Uploads, Upload: one.Upload}
 	if l.cfg.State.View().Level() >= state.FilmLevel {
-		add.Node, add.Written = l.cfg.Node, one.Written
+		add.Node, add.Written, add.Held = l.cfg.Node, one.Written, one.Held
 		add.Confirms, index = l.confirmEarly(blobs.Temporary(ctx, true), one.Upload, &content)
 		defer l.forget(index)
 	}

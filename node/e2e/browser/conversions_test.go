@@ -76,6 +76,10 @@ func TestConversionOfDroppedFilesStaysOutOfTheLibrary(t *testing.T) {
 	becomes(t, page, "each has one job", `['#jobs [data-job]', '#jobs [data-action="share"]'].map((one) => document.querySelectorAll(one).length).join()`, "3,3")
 	do(t, page, "list the uploads", visible(`#batches [data-action="keep-all"]`), click("#temp-files summary"))
 	usable(t, page, "temporary files")
+	known, err := ana.FindAllInputs(t.Context(), []int64{int64(len(tune("Dusk", "", "", "")))})
+	if err != nil || len(known) == 0 || slices.ContainsFunc(known, func(f api.KnownInput) bool { return f.Temporary }) {
+		t.Errorf("malla transcode would find %+v, %v, want files that it does not delete", known, err)
+	}
 	wantLibrary(t, ana)
 	eval[bool](t, page, listenToSaving)
 	do(t, page, "download all", click(`#batches [data-action="download-all"]`))
@@ -107,6 +111,10 @@ func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 		chooseFiles(nodetest.File(t, "a.wav", tune("A", "", "", "")), nodetest.File(t, "b.wav", tune("B", "", "", ""))),
 		visible("#tray-keep"), click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"))
 	becomes(t, page, "both are cancelled", `String(document.querySelectorAll('#jobs [data-job]').length)`, "3")
+	eval[bool](t, page, `(XMLHttpRequest.prototype.send = () => {}, true)`)
+	do(t, page, "cancel two whose uploads hang",
+		chooseFiles(nodetest.File(t, "c.wav", tune("C", "", "", "")), nodetest.File(t, "d.wav", tune("D", "", "", ""))), visible(`#tray [data-name="d.wav"]`),
+		click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"), absent("#tray [data-name]"))
 	noComplaints(t, page)
 }
 

@@ -21,15 +21,15 @@ import { keepAll, tempFileLeft } from './tempfiles.js';
 /**
  * A batch as the API returns it.
  * @typedef {{id: string, input_file: string, output_format: string, created_at: string, jobs: number, active: number, completed: number,
- *   failed: number, canceled: number, results: number, size_bytes: number, temp_files?: string[]}} Batch
+ *   flawed: number, failed: number, canceled: number, results: number, size_bytes: number, temp_files?: string[]}} Batch
  */
 
 const listed = 2; // batches that have ended
 
 /** The recent batches, newest first. */
 export const batches = signal(/** @type {Batch[]} */ ([]));
-/** How many files of each batch have no job yet, because they are being uploaded. */
-export const awaited = signal(/** @type {Map<string, number>} */ (new Map()));
+/** The files of each batch that have no job yet, because they are being uploaded. */
+export const awaited = signal(/** @type {Map<string, {name: string, format: string}[]>} */ (new Map()));
 /** Emitted with the id of a batch that the user cancels. It must get no further jobs. */
 export const batchCancelled = channel();
 
@@ -67,7 +67,7 @@ async function cancelAll(id) {
   cancelled.add(id);
   batchCancelled.emit(id);
   try {
-    await api.cancelBatch(id);
+    await api.cancelBatch(id).catch((error) => { if (error.status !== 404) throw error; }); // it has no job yet
     toast(t('batch.cancelled'));
   } catch (error) {
     toast(error.message, 'bad');
@@ -82,26 +82,27 @@ export const downloadOffers = (id) => (id ? [{ label: t('batch.download'), run: 
 export const cancelOffers = (id) => (id ? [{ label: t('batch.cancel'), run: () => cancelAll(id) }] : []);
 
 /** @param {Batch} batch */
-const uploadsOf = ({ id }) => awaited.value.get(id) ?? 0;
+const uploadsOf = ({ id }) => awaited.value.get(id)?.length ?? 0;
 /** @param {Batch} batch */
 const isRunning = (batch) => batch.active + uploadsOf(batch) > 0;
 
 /** @param {{batch: Batch}} props */
 function Row({ batch }) {
-  const { id, completed, failed, canceled, results, temp_files: temporary } = batch;
+  const { id, completed, flawed, failed, canceled, results, temp_files: temporary } = batch;
   const [all, running] = [batch.jobs + uploadsOf(batch), isRunning(batch)];
   const name = tn('batch.name', all - 1, { name: batch.input_file });
   minute.value; // redraw every minute
   const facts = [
     t('batch.done', { done: decimal(completed), all: decimal(all) }), failed && tn('batch.failed', failed), canceled && tn('batch.canceled', canceled),
-    results && bytes(batch.size_bytes), ago(batch.created_at),
+    results && bytes(batch.size_bytes), batch.created_at && ago(batch.created_at),
   ];
   return h('li', { 'data-batch': id }, h('span', { class: 'art' }, icon('list')),
     h('div', { class: 'batch-text' },
       h('div', { class: 'job-line' }, h('strong', { class: 'job-name', id: `batch-${id}`, title: name }, h('bdi', null, name)),
         h('span', { class: 'badge job-format' }, `→ ${batch.output_format.toUpperCase()}`)),
       running && h('progress', { max: all, value: batch.jobs - batch.active, 'aria-labelledby': `batch-${id}` }),
-      h('p', { class: 'small muted' }, facts.filter(Boolean).join(' · '))),
+      h('p', { class: 'small muted' }, facts.filter(Boolean).join(' · ')),
+      flawed > 0 && h('p', { class: 'small', 'data-flawed': flawed }, tn('jobs.someFlawed', flawed))),
     h('div', { class: 'batch-actions', role: 'group', 'aria-labelledby': `batch-${id}` },
       results > 0 && h(Button, { key: 'download', icon: 'download', action: 'download-all', class: 'compact', run: () => downloadAll(id) },
         running ? t('batch.downloadReady', { n: decimal(results) }) : t('batch.download')),
@@ -110,11 +111,16 @@ function Row({ batch }) {
       running && h(Button, { key: 'cancel', icon: 'close', action: 'cancel-all', class: 'compact', run: () => cancelAll(id) }, t('batch.cancel'))));
 }
 
+/** The batches that the mesh does not know yet, because all their files are being uploaded. @returns {Batch[]} */
+const arriving = () => [...awaited.value].filter(([id]) => !batches.value.some((batch) => batch.id === id)).map(([id, [{ name, format }]]) => ({
+  id, input_file: name, output_format: format, created_at: '', jobs: 0, active: 0, completed: 0, flawed: 0, failed: 0, canceled: 0, results: 0, size_bytes: 0,
+}));
+
 /** The batches that are running or have results. */
 export function Batches() {
   const showsAll = useSignal(false);
   useEffect(() => { loadSoon(); }, []);
-  const all = batches.value.filter((batch) => batch.jobs + uploadsOf(batch) > 1 && (isRunning(batch) || batch.results > 0));
+  const all = [...arriving(), ...batches.value].filter((batch) => batch.jobs + uploadsOf(batch) > 1 && (isRunning(batch) || batch.results > 0));
   const older = showsAll.value ? [] : all.filter((batch) => !isRunning(batch)).slice(listed);
   return all.length > 0 && h('section', { id: 'batches', class: 'card batches', 'aria-labelledby': 'batches-title' },
     h('div', { class: 'card-head' }, h('h2', { id: 'batches-title' }, t('batch.title')),

@@ -30,9 +30,10 @@ function announce(all, batch) {
 }
 
 /** Like announce, for a batch whose jobs are not all in the list. @param {import('./batches.js').Batch} batch */
-function announceBatch({ id, failed, completed }) {
+function announceBatch({ id, failed, flawed, completed }) {
   const offers = [...downloadOffers(completed ? id : ''), showOffer()];
   if (failed) toast(tn('jobs.someFailed', failed), 'bad', ...offers);
+  else if (flawed) toast(tn('jobs.someFlawed', flawed), 'warn', ...offers);
   else if (completed) toast(tn('jobs.allReady', completed), 'good', ...offers);
 }
 

@@ -80,7 +80,8 @@ inputs.subscribe((all) => {
 effect(() => {
   states.value; // uploads may fail
   const chosen = slots.value.filter(({ batch, upload }) => batch && !upload.lasting);
-  awaited.value = new Map([...Map.groupBy(chosen, ({ batch = '' }) => batch)].map(([id, some]) => [id, some.length]));
+  awaited.value = new Map([...Map.groupBy(chosen, ({ batch = '' }) => batch)]
+    .map(([id, some]) => [id, some.map(({ upload, output }) => ({ name: upload.name, format: output?.output_format ?? '' }))]));
 });
 
 const loadInputsSoon = calm(loadInputs, 50, 1000);

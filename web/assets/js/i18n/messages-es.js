@@ -96,6 +96,8 @@ export const messages = {
     'este archivo está dañado desde {1} porque faltan partes en todos los discos: vuelve a subir el original para repararlo',
   'this needs %s, but its owner has only %s of %s left: delete files and empty the trash, or ask an administrator for more':
     'hacen falta {1}, pero a su dueño solo le quedan {2} de {3}: elimina archivos y vacía la papelera, o pide más a un administrador',
+  'there is no such file in your library, and a temporary one was deleted or has expired: upload it again':
+    'ese archivo no está en tu biblioteca, y el temporal se eliminó o ha caducado: vuelve a subirlo',
   'your %s are used up: delete files and empty the trash, or ask an administrator for more':
     'has agotado tus {1}: elimina archivos y vacía la papelera, o pide más a un administrador',
   'this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node':

@@ -132,7 +132,7 @@ export class Sending {
       chunkSize: fits,
       metadata: {
         filename: file.name, written: new Date(file.lastModified).toISOString(), ...(path && { relativePath: path }),
-        ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }), ...(temporary && { temporary: 'true' }),
+        ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }), ...(temporary && { temporary: 'true', held: 'true' }),
       },
       fingerprint: () => printOf(file, user),
       onUploadUrlAvailable: () => mine.add(pathOf(this.#tus.url)),
