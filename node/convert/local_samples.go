@@ -47,9 +47,10 @@ func isSlowToIndex(item *state.Media) bool {
 	return item.Content.Index.Ref.IsZero() && item.Content.Blob.Size > maxSampleInput && media.Container(item.Content.Container) != media.MOV
 }
 
-// indexAtHand returns the index of an item, unless a user would wait minutes for it.
+// indexAtHand returns the index of an item, unless a user would wait minutes for it needlessly: FFmpeg can seek in a served file,
+// but of an upload, only the index tells which bytes to copy.
 func (p *Planner) indexAtHand(ctx context.Context, item *state.Media) (media.Index, error) {
-	if isSlowToIndex(item) {
+	if item.External() && isSlowToIndex(item) {
 		return media.Index{}, errors.New("the video has no index yet")
 	}
 	return p.cfg.Inputs.SegmentIndex(ctx, item)
@@ -104,9 +105,12 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 }
 
 // sampleError returns the error of a sample for users. It says nothing about the conversion, which other nodes may do.
-func sampleError(err error) error {
-	if errors.Is(err, ingest.ErrTooMuchToCopy) {
-		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: if it is in an external folder, open the page of its node")
+func sampleError(item *state.Media, err error) error {
+	switch tooMuch := errors.Is(err, ingest.ErrTooMuchToCopy); {
+	case tooMuch && item.External():
+		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: open the page of the node that serves its folder")
+	case tooMuch:
+		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: you can convert it without them")
 	}
 	if told, ok := errors.AsType[*ffmpeg.Error](err); ok {
 		return state.Errorf(state.Conflict, "%s", told.Msg)

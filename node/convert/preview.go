@@ -57,7 +57,7 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 		t.Urgency = ffmpeg.Film
 		return p.addPictures(ctx, &preview, t, x, still, q.Thumbnail, encodes)
 	})
-	return preview, sampleError(err)
+	return preview, sampleError(&item, err)
 }
 
 // previewPlan returns the untrimmed conversion of the video at a CRF, or for only its original. hidesSubtitles is as for [withoutSlowSubtitles].

@@ -67,7 +67,7 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 	var rounds []plan.Measurement
 	if d.plan.EncodesVideo() {
 		if rounds, answer.Next, err = p.measureMore(ctx, &item, d, cursor); err != nil {
-			return answer, sampleError(err)
+			return answer, sampleError(&item, err)
 		}
 	}
 	slots, machines := p.usableSlots(d)

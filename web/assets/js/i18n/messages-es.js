@@ -234,8 +234,10 @@ export const messages = {
   'needs a file with a known duration; choose a bitrate instead': 'necesita un archivo de duración conocida: elige una tasa de bits',
   '%s is too small for %.1f s; choose %s or more, %s': '{1} es muy poco para {2} s: elige {3} o más, o un fragmento más corto',
   '%s is not in %s': '{1} no está en {2}',
-  'samples would need a copy of the whole file: if it is in an external folder, open the page of its node':
-    'las muestras necesitarían una copia de todo el archivo: si está en una carpeta externa, abre la página de su nodo',
+  'samples would need a copy of the whole file: open the page of the node that serves its folder':
+    'las muestras necesitarían una copia del archivo entero: abre la página del nodo que sirve su carpeta',
+  'samples would need a copy of the whole file: you can convert it without them':
+    'las muestras necesitarían una copia del archivo entero: puedes convertirlo sin ellas',
   'this node has no FFmpeg to encode samples: open the page of another node': 'este nodo no tiene FFmpeg para codificar muestras: abre la página de otro nodo',
   'This part of the video cannot be decoded.': 'No se puede decodificar esta parte del vídeo.',
   'choose one of %s': 'elige entre {1}',
