@@ -1,7 +1,10 @@
 package browser_test
 
 import (
+	"errors"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"malla/httpapi/api"
 	"malla/node/e2e"
@@ -35,4 +38,17 @@ func TestJobListHasTheQueueInOrderAndWarnsOfAnIncompleteResult(t *testing.T) {
 	becomes(t, page, "the newest job is first", list, "→ FLAC → MKV Incomplete → WAV → OGG")
 	mentions(t, page, "#jobs .job-flaw", "damaged or incomplete")
 	noComplaints(t, page)
+
+	pause(new(true))
+	for n := range 102 { // more than a page
+		queued, err := root.Convert(t.Context(), api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "opus"})
+		if err == nil && n == 0 {
+			_, err = root.Convert(t.Context(), api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "m4a"})
+		}
+		if err := errors.Join(err, root.Cancel(t.Context(), queued.JobID)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	do(t, page, "reload", chromedp.Reload(), present("#jobs .job-format"))
+	becomes(t, page, "an old job that waits is still first", `document.querySelector('#jobs .job-format').textContent`, "→ M4A")
 }

@@ -4,7 +4,6 @@
 // For tests and scripts: #jobs [data-job=ID][data-status] with [data-action=play|download|share|retry|cancel|details] and a
 // select.job-priority; #jobs-filter #jobs-refresh.
 
-import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { ask } from '../router.js';
 import { ago, bytes, dateTime, decimal, percent, span } from '../format.js';
@@ -15,7 +14,7 @@ import { jobs, loadStats, stats, wanted } from './jobs.js';
 import { failureText, flawText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
 import { Button, Empty, icon, Select } from '../ui/components.js';
 import { Rows } from '../ui/virtuallist.js';
-import { loadHeadOfQueue, ordered } from './joborder.js';
+import { ordered } from './joborder.js';
 import { Spread } from './lanes.js';
 import { Steps } from './steps.js';
 import { useTasks } from './tasks.js';
@@ -31,7 +30,6 @@ const rowHeight = 130; // estimated, in pixels
 /** The view. */
 export function Conversions() {
   const ids = ordered.value;
-  useEffect(loadHeadOfQueue, [ids]);
   const failure = jobs.failure.value;
   const nothing = jobs.ready.value && ids.length === 0;
   return h('section', { class: 'card' },

@@ -7,8 +7,6 @@ import { isOver } from './jobtext.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
 
-const longestQueue = 600; // jobs that are loaded without scrolling; the nodes report the positions of as many
-
 /** The place of a job's priority, from the highest. Jobs of rules come last. @param {Job} job */
 const rankOf = ({ priority = 'normal', rule_id: rule }) => (rule && priority === 'low' ? 3 : ['high', 'normal', 'low'].indexOf(priority));
 
@@ -23,14 +21,8 @@ export const ordered = computed(() => {
   const all = jobs.ids.value.flatMap((id) => jobs.of(id)?.value ?? []);
   const ids = [
     ...all.filter(({ status }) => status === 'processing').reverse(), ...all.filter(({ status }) => status === 'pending').reverse().sort(inQueue),
-    ...all.filter(isOver),
+    ...all.filter(isOver).sort((a, b) => b.created_at.localeCompare(a.created_at)),
   ].map((job) => job.job_id);
   if (ids.length !== shown.length || ids.some((id, at) => id !== shown[at])) shown = ids;
   return shown;
 });
-
-/** Loads the next page if the queue may continue there: pages begin with the newest jobs, and the oldest run first. */
-export function loadHeadOfQueue() {
-  const all = jobs.records();
-  if (all.length && all.length < longestQueue && !isOver(all[all.length - 1])) jobs.more();
-}

@@ -64,6 +64,19 @@ const statusOf = ({ status, canceled }) => (canceled ? 'cancelled' : status);
 /** The status filter of the list; '' matches any. */
 export const wanted = computed(() => asked('status'));
 
+const longestQueue = 600; // jobs that are loaded without scrolling; the nodes report the positions of as many
+
+/** Fetches the jobs of one status. @param {string} status */
+async function jobsWith(status) {
+  const all = /** @type {Job[]} */ ([]);
+  for (let cursor = ''; cursor !== undefined && all.length < longestQueue;) {
+    const page = await api.list('jobs', { limit: 200, cursor, status });
+    all.push(...(page.jobs ?? []));
+    cursor = page.next || undefined;
+  }
+  return all;
+}
+
 /** @type {List<Job>} */
 export const jobs = new List({
   id: (job) => job.job_id,
@@ -72,7 +85,10 @@ export const jobs = new List({
     const status = wanted.peek();
     const filter = status === 'cancelled' ? { canceled: 'true' } : { status, canceled: status === 'failed' ? 'false' : '' };
     const { jobs: items = [], next } = await api.list('jobs', { limit: 100, cursor, ...filter });
-    return { items, next };
+    // Pages begin with the newest jobs, but those that have not ended come first on the screen, however old they are.
+    const unended = cursor || !next ? [] : ['processing', 'pending'].filter((one) => !status || one === status);
+    const older = (await Promise.all(unended.map(jobsWith))).flat();
+    return { items: [...items, ...older].sort((a, b) => b.created_at.localeCompare(a.created_at)), next };
   },
   fits: (job) => !wanted.peek() || statusOf(job) === wanted.peek(),
 });
