@@ -97,6 +97,23 @@ func TestConversionOfDroppedFilesStaysOutOfTheLibrary(t *testing.T) {
 	noComplaints(t, page)
 }
 
+func TestConversionsDoNotMakeResumedUploadsTemporary(t *testing.T) {
+	_, page, ana := signedIn(t)
+	eval[bool](t, page, `(({open, send}) => Object.assign(XMLHttpRequest.prototype, { // uploads are created, and then hang
+		open(...args) { this.hangs = args[0] === 'PATCH'; open.apply(this, args); },
+		send(body) { if (this.hangs) window.hanging = (window.hanging ?? 0) + 1; else send.call(this, body); },
+	}) && true)(XMLHttpRequest.prototype)`)
+	files := []string{nodetest.File(t, "a.wav", tune("A", "", "", "")), nodetest.File(t, "b.wav", tune("B", "", "", ""))}
+	do(t, page, "upload two", chooseFiles(files...))
+	isTrue(t, page, "both hang", `window.hanging === 2`)
+	do(t, page, "pause them, and reload", click(`[data-upload="a.wav"] [data-action="pause"]`), click(`[data-upload="b.wav"] [data-action="pause"]`),
+		visible(row("b.wav", "paused")), chromedp.Reload(), visible(row("b.wav", "unfinished")), click(link("conversions")), visible("#tray"))
+	eval[bool](t, page, `(document.querySelector('#file-input').click = () => {}, true)`) // no file chooser
+	do(t, page, "choose both again", click(`[data-upload="a.wav"] [data-action="again"]`), chooseFiles(files...),
+		visible(row("a.wav", "done")), visible(row("b.wav", "done")))
+	wantLibrary(t, ana, "a.wav", "b.wav")
+}
+
 func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 	nd, page, root := signedInAsAdmin(t)
 	if _, err := root.ChangeNode(t.Context(), nd.Name(), api.NodeChange{Paused: new(true)}); err != nil {
@@ -112,9 +129,13 @@ func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 		visible("#tray-keep"), click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"))
 	becomes(t, page, "both are cancelled", `String(document.querySelectorAll('#jobs [data-job]').length)`, "3")
 	eval[bool](t, page, `(XMLHttpRequest.prototype.send = () => {}, true)`)
-	do(t, page, "cancel two whose uploads hang",
-		chooseFiles(nodetest.File(t, "c.wav", tune("C", "", "", "")), nodetest.File(t, "d.wav", tune("D", "", "", ""))), visible(`#tray [data-name="d.wav"]`),
-		click(`#tray [data-format="mp3"]`), click(`#batches [data-action="cancel-all"]`), absent("#batches"), absent("#tray [data-name]"))
+	hanging := []string{nodetest.File(t, "c.wav", tune("C", "", "", "")), nodetest.File(t, "d.wav", tune("D", "", "", ""))}
+	do(t, page, "convert two whose uploads hang", chooseFiles(hanging...), visible(`#tray [data-name="d.wav"]`),
+		click(`#tray [data-format="mp3"]`), visible("#batches"))
+	do(t, page, "drop them again", chooseFiles(hanging...), click(`#tray [data-format="flac"]`), visible("#batches li + li"))
+	do(t, page, "cancel one batch", click(`#batches li:first-child [data-action="cancel-all"]`), absent("#batches li + li"))
+	isTrue(t, page, "the other still needs the uploads", `!document.querySelector('#uploads [data-state="cancelled"]')`)
+	do(t, page, "cancel that too", click(`#batches [data-action="cancel-all"]`), absent("#batches"), absent("#tray [data-name]"))
 	noComplaints(t, page)
 }
 

@@ -88,7 +88,8 @@ const loadInputsSoon = calm(loadInputs, 50, 1000);
 
 queued.on(offer);
 batchCancelled.on((/** @type {string} */ id) => {
-  for (const { upload, batch } of slots.peek()) if (batch === id && upload.temporary && !upload.media) cancelUpload(upload);
+  const needed = new Set(slots.peek().filter(({ batch }) => batch !== id).map(({ upload }) => upload)); // a file may have been dropped twice
+  for (const { upload } of slots.peek()) if (!needed.has(upload) && upload.temporary && !upload.media) cancelUpload(upload);
   retain(({ batch }) => batch !== id);
 });
 tempFileLeft.on((/** @type {string} */ id, /** @type {{id: string, name: string} | undefined} */ item) => {

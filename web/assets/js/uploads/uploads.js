@@ -193,8 +193,8 @@ const addsTemporary = () => view.value === 'conversions';
  * @param {Upload | null} [wanted] the unfinished upload whose file the user was asked for
  */
 async function add(chosen, wanted = null) {
-  const temporary = addsTemporary();
-  if (temporary && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
+  const temporary = wanted?.temporary ?? addsTemporary();
+  if (temporary && addsTemporary() && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
   /** @type {import('./skipped.js').Skipped[]} */
   const skipped = [];
   /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
@@ -217,7 +217,7 @@ async function add(chosen, wanted = null) {
       const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
       if (isPlaylist(found)) importFile(file);
       else if (reason) skip(found.path || file.name, reason);
-      else if (!(await goesOn(found, resumed, (upload) => upload.temporary === temporary || upload === wanted))) {
+      else if (!(await goesOn(found, resumed, (upload) => wanted !== null || upload.temporary === temporary))) {
         const upload = new Upload(file.name, file.size, {
           file, temporary, ...(!temporary && { path, beside }), ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }),
         });
