@@ -170,6 +170,8 @@ func TestConvertViewShowsWhatWillHappen(t *testing.T) {
 	do(t, page, "press Enter in a field", setOption("from", "0:01"), chromedp.SendKeys(chromedp.CSS("#convert-option-from"), kb.Enter), setOption("from", ""))
 	do(t, page, "choose two tracks, and a format that has one", setOption("audio", "1;2"), chromedp.SetValue(chromedp.CSS("#convert-format"), "mp3"),
 		present(`[data-track="audio:2"][data-action-planned="drop"]`), absent("#convert-error"))
+	do(t, page, "try presets", chromedp.SetValue(chromedp.CSS("#convert-preset"), "podcast"), chromedp.SetValue(chromedp.CSS("#convert-preset"), "phone"))
+	becomes(t, page, "the tracks have returned", value("convert-option-audio"), "1;2")
 	do(t, page, "leave out the subtitles", chromedp.SetValue(chromedp.CSS("#convert-format"), "mkv"), setOption("audio", ""),
 		click(`[data-track="subtitle:1"] input:checked`), present(`[data-track="subtitle:1"][data-action-planned="drop"]`))
 

@@ -34,9 +34,11 @@ export class Draft {
   basis = signal(/** @type {Preset | null} */ (null));
   /** Choices that the format or the codec does not take. They return with one that does. @type {Values} */
   #parked = {};
+  #editsPreset;
 
-  /** @param {string} format */
-  constructor(format) {
+  /** @param {string} format @param {boolean} [editsPreset] then the preset's options are the user's own */
+  constructor(format, editsPreset = false) {
+    this.#editsPreset = editsPreset;
     this.format = signal(format);
   }
 
@@ -70,14 +72,15 @@ export class Draft {
   /** Replaces the settings with those of a preset, or with the defaults. @param {Preset | null} preset */
   choosePreset(preset) {
     const preceding = asText(this.basis.peek()?.options ?? {});
-    const own = only(this.values.peek(), (name, value) => preceding[name] !== value && (isForOneFile(name, value) || dropsAllTracks(name, value)));
+    const own = only({ ...this.#parked, ...this.values.peek() },
+      (name, value) => preceding[name] !== value && (isForOneFile(name, value) || dropsAllTracks(name, value)));
     batch(() => {
-      this.#parked = {};
       this.basis.value = preset;
       this.format.value = preset?.format ?? this.format.peek();
       this.values.value = asText(preset?.options ?? {});
       const isFree = (/** @type {string} */ name) => ![name, ...(optionAbout(name)?.conflicts ?? [])].some((other) => other in this.values.peek());
       this.set(only(own, (name, value) => isFree(name) && this.#takes(name, value)));
+      this.#parked = only(own, isFree);
     });
   }
 
@@ -91,7 +94,7 @@ export class Draft {
     const before = this.values.peek();
     const cleared = Object.keys(only(changes, (_, value) => value !== '')).flatMap((name) => optionAbout(name)?.conflicts ?? []);
     // The bit rate of a preset is for its own number of channels.
-    if ('channels' in changes && before.audio_bitrate === this.basis.peek()?.options.audio_bitrate) cleared.push('audio_bitrate');
+    if ('channels' in changes && !this.#editsPreset && before.audio_bitrate === this.basis.peek()?.options.audio_bitrate) cleared.push('audio_bitrate');
     this.#parked = only(this.#parked, (name) => !(name in changes) && !cleared.includes(name));
     const change = () => { this.values.value = only({ ...only(before, (name) => !cleared.includes(name)), ...changes }, (_, value) => value !== ''); };
     if (`${this.about.peek()?.kind}_codec` in changes) this.#refit(change);

@@ -67,7 +67,7 @@ const mayChange = ({ source }) => source === 'own' || (source === 'everybody' &&
 
 /** Opens the editor for a preset, for a copy of one, or for a new one. @param {Preset} [preset] @param {boolean} [copies] */
 function openEditor(preset, copies = false) {
-  const draft = new Draft('mp4');
+  const draft = new Draft('mp4', true);
   draft.choosePreset(preset ?? null);
   const [form, old] = [{ draft, id: 'preset' }, copies ? undefined : preset];
   openPresetSheet({

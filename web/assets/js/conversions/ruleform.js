@@ -34,7 +34,7 @@ function requestOf(fields) {
   const whole = (/** @type {string} */ name, unit = 1) => Math.round(Number(text(name)) * unit);
   const list = (/** @type {string} */ name) => text(name).split(/[\s,]+/).filter(Boolean);
   return {
-    folder: fields.has('folder') ? text('folder') : undefined, playlist: text('playlist'), next_episodes: whole('next_episodes'), preset: text('preset'),
+    folder: fields.get('folder')?.toString(), playlist: text('playlist'), next_episodes: whole('next_episodes'), preset: text('preset'),
     codecs: list('codecs'), not_codecs: list('not_codecs'), min_height: whole('min_height'), max_height: whole('max_height'),
     min_bit_rate: whole('min_bit_rate', 1e6), min_age_days: whole('min_age_days'), max_bytes: whole('max_bytes', 1e9),
     replace: fields.has('replace'), min_ssim: Number(text('min_ssim')), allow_convert_only: fields.has('allow_convert_only') || undefined,

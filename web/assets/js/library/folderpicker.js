@@ -36,7 +36,7 @@ export function FolderPicker({ label, hint, start, picked }) {
   const typed = useSignal({ text: start, wait: 0 });
   const shown = useSignal(/** @type {Listing | null} */ (null));
   const list = useRef(/** @type {HTMLUListElement | null} */ (null));
-  const path = typed.value.text.trim().replace(/^\/+|\/+$/g, '');
+  const path = typed.value.text.replace(/^\/+|\/+$/g, '');
   useEffect(() => {
     let isCurrent = true;
     const timer = setTimeout(async () => {
