@@ -150,11 +150,14 @@ func (c call) batchJobs(owner state.UserID) ([]*state.Job, error) {
 	if !validBatch.MatchString(id) {
 		return nil, errNoBatch
 	}
-	jobs := slices.Collect(c.View().BatchJobs(owner, state.BatchID(id)))
-	if len(jobs) == 0 {
-		return nil, errNoBatch
+	if jobs := slices.Collect(c.View().BatchJobs(owner, state.BatchID(id))); len(jobs) > 0 {
+		return jobs, nil
 	}
-	return jobs, nil
+	err := c.Refresh() // another node may have just begun it
+	if jobs := slices.Collect(c.View().BatchJobs(owner, state.BatchID(id))); len(jobs) > 0 {
+		return jobs, nil
+	}
+	return nil, cmp.Or[error](err, errNoBatch)
 }
 
 func (c call) cancelBatch() error {
