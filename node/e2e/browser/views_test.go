@@ -136,6 +136,7 @@ func TestModulesInABrowser(t *testing.T) {
 	page := browser(t)
 	do(t, page, "open a page", chromedp.Navigate(pages.URL+"/app/settings"), visible(seen("settings")))
 	t.Run("lists", func(t *testing.T) { tryLists(t, page) })
+	t.Run("list events", func(t *testing.T) { tryListEvents(t, page) })
 	t.Run("queue", func(t *testing.T) { tryQueue(t, page) })
 	t.Run("menus", func(t *testing.T) { tryMenus(t, page) })
 	t.Run("an album", func(t *testing.T) { tryAlbum(t, page) })

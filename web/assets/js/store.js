@@ -107,11 +107,28 @@ export class List {
   }
 
   /**
-   * Inserts or updates a record from an event.
+   * Inserts or replaces a record from an event. To change a stored record, use `update`.
    * @param {T} record
+   * @param {(stored: T) => Partial<T>} [kept] the fields of the stored record that stay, unless the event has them
    */
-  put(record) {
-    this.#change(() => this.#put(record));
+  put(record, kept) {
+    this.#change(() => {
+      const stored = this.of(this.#about.id(record))?.peek();
+      this.#put(stored && kept ? { ...kept(stored), ...record } : record);
+    });
+  }
+
+  /**
+   * Changes fields of the stored records. It is applied again to a response that is on its way, whose other fields may be newer.
+   * @param {(stored: T) => Partial<T> | false} fields the new values for a record, or false if it stays as it is
+   */
+  update(fields) {
+    this.#change(() => {
+      for (const stored of this.records()) {
+        const changed = fields(stored);
+        if (changed) this.#put({ ...stored, ...changed });
+      }
+    });
   }
 
   /**

@@ -2,7 +2,7 @@
 // The order of the job list: running jobs, then waiting ones as they will start, then the others, newest first.
 
 import { computed } from '../../vendor/preact/signals.js';
-import { jobs } from './jobs.js';
+import { jobs, newestFirst } from './jobs.js';
 import { isOver } from './jobtext.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
@@ -11,8 +11,7 @@ import { isOver } from './jobtext.js';
 const rankOf = ({ priority = 'normal', rule_id: rule }) => (rule && priority === 'low' ? 3 : ['high', 'normal', 'low'].indexOf(priority));
 
 /** As the nodes order the queue. Positions alone would not do: they arrive later, and not for all jobs. @type {(a: Job, b: Job) => number} */
-const inQueue = (a, b) =>
-  rankOf(a) - rankOf(b) || Date.parse(a.created_at) - Date.parse(b.created_at) || (a.queue_position ?? 0) - (b.queue_position ?? 0);
+const inQueue = (a, b) => rankOf(a) - rankOf(b) || newestFirst(b, a) || (a.queue_position ?? 0) - (b.queue_position ?? 0);
 
 let shown = /** @type {string[]} */ ([]);
 
@@ -21,7 +20,7 @@ export const ordered = computed(() => {
   const all = jobs.ids.value.flatMap((id) => jobs.of(id)?.value ?? []);
   const ids = [
     ...all.filter(({ status }) => status === 'processing').reverse(), ...all.filter(({ status }) => status === 'pending').reverse().sort(inQueue),
-    ...all.filter(isOver).sort((a, b) => b.created_at.localeCompare(a.created_at)),
+    ...all.filter(isOver).sort(newestFirst),
   ].map((job) => job.job_id);
   if (ids.length !== shown.length || ids.some((id, at) => id !== shown[at])) shown = ids;
   return shown;

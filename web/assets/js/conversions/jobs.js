@@ -64,6 +64,9 @@ const statusOf = ({ status, canceled }) => (canceled ? 'cancelled' : status);
 /** The status filter of the list; '' matches any. */
 export const wanted = computed(() => asked('status'));
 
+/** Times cannot be compared as text: the API leaves out trailing zeros. @type {(a: Job, b: Job) => number} */
+export const newestFirst = (a, b) => Date.parse(b.created_at) - Date.parse(a.created_at);
+
 const longestQueue = 600; // jobs that are loaded without scrolling; the nodes report the positions of as many
 
 /** Fetches the jobs of one status. @param {string} status */
@@ -80,7 +83,7 @@ async function jobsWith(status) {
 /** @type {List<Job>} */
 export const jobs = new List({
   id: (job) => job.job_id,
-  order: (a, b) => b.created_at.localeCompare(a.created_at),
+  order: (a, b) => newestFirst(a, b) || Number(a.job_id !== b.job_id), // within a millisecond, the job that arrives later is newer
   async fetch(cursor) {
     const status = wanted.peek();
     const filter = status === 'cancelled' ? { canceled: 'true' } : { status, canceled: status === 'failed' ? 'false' : '' };
@@ -88,7 +91,7 @@ export const jobs = new List({
     // Pages begin with the newest jobs, but those that have not ended come first on the screen, however old they are.
     const unended = cursor || !next ? [] : ['processing', 'pending'].filter((one) => !status || one === status);
     const older = (await Promise.all(unended.map(jobsWith))).flat();
-    return { items: [...items, ...older].sort((a, b) => b.created_at.localeCompare(a.created_at)), next };
+    return { items: [...items, ...older].sort(newestFirst), next };
   },
   fits: (job) => !wanted.peek() || statusOf(job) === wanted.peek(),
 });
@@ -131,10 +134,7 @@ export function applyJobEvent(job) {
  * @param {{positions?: Record<string, number>, waiting?: Record<string, string>}} data
  */
 export function applyQueueEvent({ positions = {}, waiting = {} }) {
-  for (const [id, place] of Object.entries(positions)) {
-    const job = jobs.of(id)?.peek();
-    if (job?.status === 'pending') jobs.put({ ...job, queue_position: place, waiting_reason: waiting[id] });
-  }
+  jobs.update(({ job_id: id, status }) => status === 'pending' && id in positions && { queue_position: positions[id], waiting_reason: waiting[id] });
 }
 
 /**

@@ -80,6 +80,5 @@ outputAction.on(async (/** @type {string} */ action, /** @type {import('./jobs.j
 
 // Deleting a result does not change its job, so no event follows.
 tempFileLeft.on((/** @type {string} */ id, /** @type {{id: string, name: string} | undefined} */ item) => {
-  const job = jobs.records().find(({ result }) => result?.id === id);
-  if (job) jobs.put({ ...job, result: undefined, output_id: item?.id, output_file: item?.name });
+  jobs.update(({ result }) => result?.id === id && { result: undefined, output_id: item?.id, output_file: item?.name });
 });

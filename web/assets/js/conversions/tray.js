@@ -172,7 +172,8 @@ function File({ slot }) {
 function Earlier() {
   states.value; // uploads get their ids
   const offered = new Set(slots.value.map(({ upload }) => upload.media));
-  const files = [...(inputs.value?.values() ?? [])].filter(({ id }) => !offered.has(id)).sort((a, b) => b.expires_at.localeCompare(a.expires_at));
+  const files = [...(inputs.value?.values() ?? [])].filter(({ id }) => !offered.has(id))
+    .sort((a, b) => Date.parse(b.expires_at) - Date.parse(a.expires_at));
   const size = bytes(files.reduce((sum, file) => sum + file.size_bytes, 0));
   return files.length > 0 && h('details', { id: 'temp-files', class: 'tray-earlier' }, h('summary', null, tn('temp.earlier', files.length, { size })),
     h('ul', { class: 'tray-files' }, files.map((file) => h('li', { key: file.id, 'data-temp': file.name }, icon(file.kind === 'audio' ? 'music' : 'film'),

@@ -284,16 +284,13 @@ function take(item) {
   }
   if (item.versions || item.version_of || item.parts) refreshVersions();
   if (selected.peek().has(item.id)) mark([item], true);
-  eachMediaList((list) => {
-    // Events carry no per-user data.
-    const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting } = list.of(item.id)?.peek() ?? {};
-    list.put({
-      position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path,
-      waiting: waiting === 'changes' ? waiting : undefined, ...item,
-    });
-  });
+  eachMediaList((list) => list.put(item, personal));
   refreshOthers();
 }
+
+/** The fields of an item that depend on the user. Events do not carry them. @param {Item} item */
+const personal = ({ position, seen, owner, favourite_at, later_at, watched_at, rating, plays, played_at, path, waiting }) =>
+  ({ position, seen, owner, favourite_at, later_at, watched_at, rating, plays, played_at, path, waiting: waiting === 'changes' ? waiting : undefined });
 
 /**
  * Removes items from all lists.
@@ -320,10 +317,7 @@ export function forget(items) {
  */
 function place(id, { position, seen, waiting }) {
   const watched_at = new Date().toISOString();
-  eachMediaList((list) => {
-    const item = list.of(id)?.peek();
-    if (item) list.put({ ...item, position, seen, watched_at, waiting: waiting ?? item.waiting });
-  });
+  eachMediaList((list) => list.update((item) => item.id === id && { position, seen, watched_at, waiting: waiting ?? item.waiting }));
   refreshContinue();
 }
 
@@ -373,18 +367,15 @@ export async function keepForLater({ id }, later) {
  */
 export function become(id, { favourite_at, later_at, rating, plays, played_at }) {
   const userData = { favourite_at, later_at, rating, plays, played_at };
+  /** @param {{id?: string, item?: Item, cards?: Card[]}} record */
+  const fields = ({ id: own, item, cards = [] }) => {
+    if (own === id) return userData;
+    if (item?.id === id) return { item: { ...item, ...userData } };
+    return cards.some(({ media }) => media?.id === id) &&
+      { cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) };
+  };
   batch(() => {
-    for (const { list } of entries.values()) {
-      for (const record of list.records()) {
-        if (record.id === id) list.put({ ...record, ...userData });
-        if (record.item?.id === id) list.put({ ...record, item: { ...record.item, ...userData } });
-        /** @type {Card[]} */
-        const cards = record.cards ?? [];
-        if (cards.some(({ media }) => media?.id === id)) {
-          list.put({ ...record, cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) });
-        }
-      }
-    }
+    for (const { list } of entries.values()) list.update(fields);
     changed(/** @type {Item} */ (/** @type {unknown} */ ({ id, ...userData })));
   });
 }

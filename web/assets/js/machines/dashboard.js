@@ -110,7 +110,7 @@ function watch() {
 function takeJob(job) {
   const others = jobs.peek().filter(({ job_id: id }) => id !== job.job_id);
   if (others.length === jobs.peek().length) loadOwnNamesSoon();
-  jobs.value = [job, ...others].sort((a, b) => b.created_at.localeCompare(a.created_at)).slice(0, recent);
+  jobs.value = [job, ...others].sort((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at)).slice(0, recent);
 }
 
 /** The view. */
