@@ -62,9 +62,10 @@ func TestConvertViewFromSetupToDownloadInOneTab(t *testing.T) {
 	do(t, page, "look at the machines", to("dashboard"))
 	mentions(t, page, "#condition", "3 of 3")
 
-	do(t, page, "drop a film", to("conversions"), chooseFiles(nodetest.File(t, "Teal.mkv", filmWithTracks(t, "color=teal:s=1280x720", 30))),
+	do(t, page, "drop a film", to("conversions"), chooseFiles(nodetest.File(t, "Teal.mkv", filmWithTracks(t, "color=teal:s=1280x720", 3))),
 		click("#tray-more"))
 	do(t, page, "choose a quality and tracks", present(`[data-track="audio:2"]`), setOption("crf", "28"), setOption("channels", "2"),
+		setOption("preset", "veryslow"), // so that malla splits even this short film, into few segments
 		click(`[data-track="audio:2"] input`), present(`[data-track="audio:2"][data-action-planned="drop"]`))
 	do(t, page, "compare", visible(compared))
 	mentions(t, page, "#convert-estimate", "on 3 machines")
@@ -82,7 +83,7 @@ func TestConvertViewFromSetupToDownloadInOneTab(t *testing.T) {
 		t.Fatal(err)
 	}
 	tracks := probeTracks(t, nodetest.File(t, "result.mp4", film))
-	if want := "h264,750 aac,2 mov_text"; tracks != want {
+	if want := "h264,75 aac,2 mov_text"; tracks != want {
 		t.Errorf("the download has the tracks %q, want %q", tracks, want)
 	}
 	noComplaints(t, page)
