@@ -109,8 +109,9 @@ func TestConversionsDoNotMakeResumedUploadsTemporary(t *testing.T) {
 	do(t, page, "pause them, and reload", click(`[data-upload="a.wav"] [data-action="pause"]`), click(`[data-upload="b.wav"] [data-action="pause"]`),
 		visible(row("b.wav", "paused")), chromedp.Reload(), visible(row("b.wav", "unfinished")), click(link("conversions")), visible("#tray"))
 	eval[bool](t, page, `(document.querySelector('#file-input').click = () => {}, true)`) // no file chooser
-	do(t, page, "choose both again", click(`[data-upload="a.wav"] [data-action="again"]`), chooseFiles(files...),
-		visible(row("a.wav", "done")), visible(row("b.wav", "done")))
+	files = append(files, nodetest.File(t, "new.wav", tune("New", "", "", ""))) // temporary, like all that is added in this view
+	do(t, page, "choose both again, and another", click(`[data-upload="a.wav"] [data-action="again"]`), chooseFiles(files...),
+		visible(row("a.wav", "done")), visible(row("b.wav", "done")), visible(row("new.wav", "done")))
 	wantLibrary(t, ana, "a.wav", "b.wav")
 }
 

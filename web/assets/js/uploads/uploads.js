@@ -190,11 +190,12 @@ const addsTemporary = () => view.value === 'conversions';
 /**
  * Queues files for upload, and reports the ones that are skipped.
  * @param {(File | DataTransferItem)[]} chosen
- * @param {Upload | null} [wanted] the unfinished upload whose file the user was asked for
+ * @param {Upload | null} [wanted] the unfinished upload whose file the user was asked for. Then files that are named like an unfinished
+ *   upload keep its destination.
  */
 async function add(chosen, wanted = null) {
-  const temporary = wanted?.temporary ?? addsTemporary();
-  if (temporary && addsTemporary() && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
+  const isConverting = addsTemporary();
+  if (isConverting && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
   /** @type {import('./skipped.js').Skipped[]} */
   const skipped = [];
   /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
@@ -202,11 +203,13 @@ async function add(chosen, wanted = null) {
   const parts = filesOf(chosen, (path) => skip(path, 'unreadable'));
   const above = shownFolder(); // uploads go into the folder that is shown
   await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
-  const stored = temporary && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
+  const stored = (isConverting || wanted) && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
   for await (const part of parts) {
     const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
     for (const found of part) {
       const { file } = found;
+      const begun = wanted && [wanted, ...uploads.peek()].find(({ state, name }) => state === 'unfinished' && name === file.name);
+      const temporary = begun?.temporary ?? isConverting;
       if (temporary && (skippedByName(found) || !isMedia(found))) { // covers, subtitles and playlists would go into the library
         skip(found.path || file.name, skippedByName(found) || 'noMedia');
         continue;
