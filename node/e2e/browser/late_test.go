@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
@@ -120,6 +121,34 @@ func watchRows(t *testing.T, page context.Context, list, name string) (seen func
 		t.Helper()
 		return eval[string](t, page, "`${rows.added} added, ${rows.removed} removed`")
 	}
+}
+
+func TestLateAnswerKeepsNewerJobsOnTheDashboard(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	nd, page := nodetest.New(t, 1).Node(0), browser(t)
+	road, ana := newLateRoad(t, nd.URL()), nd.User("ana")
+	e2e.Upload(t, ana, "dusk.wav", tune("Dusk", "", "", ""))
+	if _, err := nd.Admin().ChangeNode(t.Context(), nd.Name(), api.NodeChange{Paused: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	convert := func(format string) chromedp.CSS {
+		t.Helper()
+		job, err := ana.Convert(t.Context(), api.ConvertRequest{InputFile: "dusk.wav", OutputFormat: format})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return chromedp.CSS(fmt.Sprintf(`#job-rows [data-job=%q]`, job.JobID))
+	}
+	older := convert("flac")
+	road.hold("/jobs")
+	road.holdAll("/jobs") // it asks again when its stream has begun
+	do(t, page, "open the dashboard", chromedp.Navigate(road.URL+"/admin.html"), present(`#live[data-state="live"]`))
+	road.isHeld(t)
+	newer := convert("mp3")
+	do(t, page, "see a job by an event", present(newer))
+	road.release()
+	do(t, page, "see the late answer, and both jobs", present(older), present(newer))
 }
 
 // TestLateAnswersInABrowser holds back what the page asked for until events

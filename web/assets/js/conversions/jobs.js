@@ -67,6 +67,9 @@ export const wanted = computed(() => asked('status'));
 /** Times cannot be compared as text: the API leaves out trailing zeros. @type {(a: Job, b: Job) => number} */
 export const newestFirst = (a, b) => Date.parse(b.created_at) - Date.parse(a.created_at);
 
+/** The order for inserting jobs into a List: of those from one millisecond, the last to arrive is first. @type {(a: Job, b: Job) => number} */
+export const eventOrder = (a, b) => newestFirst(a, b) || Number(a.job_id !== b.job_id);
+
 const longestQueue = 600; // jobs that are loaded without scrolling; the nodes report the positions of as many
 
 /** Fetches the jobs of one status. @param {string} status */
@@ -83,7 +86,7 @@ async function jobsWith(status) {
 /** @type {List<Job>} */
 export const jobs = new List({
   id: (job) => job.job_id,
-  order: (a, b) => newestFirst(a, b) || Number(a.job_id !== b.job_id), // within a millisecond, the job that arrives later is newer
+  order: eventOrder,
   async fetch(cursor) {
     const status = wanted.peek();
     const filter = status === 'cancelled' ? { canceled: 'true' } : { status, canceled: status === 'failed' ? 'false' : '' };

@@ -368,11 +368,11 @@ export async function keepForLater({ id }, later) {
 export function become(id, { favourite_at, later_at, rating, plays, played_at }) {
   const userData = { favourite_at, later_at, rating, plays, played_at };
   /** @param {{id?: string, item?: Item, cards?: Card[]}} record */
-  const fields = ({ id: own, item, cards = [] }) => {
+  const fields = ({ id: own, item, cards }) => {
     if (own === id) return userData;
     if (item?.id === id) return { item: { ...item, ...userData } };
-    return cards.some(({ media }) => media?.id === id) &&
-      { cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) };
+    return Boolean(cards?.some(({ media }) => media?.id === id)) &&
+      { cards: cards?.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) };
   };
   batch(() => {
     for (const { list } of entries.values()) list.update(fields);

@@ -14,6 +14,7 @@ import { unreachable } from '../failover.js';
 import { Condition, second, Unknown } from './findings.js';
 import { decimal } from '../format.js';
 import { t, tn } from '../i18n.js';
+import { eventOrder } from '../conversions/jobs.js';
 import { follow } from '../live.js';
 import { ForWhom, Recent, Storage } from './meshactivity.js';
 import { Nodes } from './nodecards.js';
@@ -22,6 +23,7 @@ import { Past } from './charts.js';
 import { openSecret } from './secret.js';
 import { loadSources, Sources, sources } from '../settings/sources.js';
 import { user } from '../state.js';
+import { List } from '../store.js';
 import { Homes } from './zonecards.js';
 import { hasHomes, loadZones } from './zones.js';
 
@@ -39,7 +41,8 @@ const recent = 12; // conversions
 const stats = signal(/** @type {Stats | null} */ (null));
 const heard = signal(0); // when the stats arrived
 const failure = signal('');
-const jobs = signal(/** @type {import('../conversions/jobs.js').Job[]} */ ([]));
+/** @type {List<import('../conversions/jobs.js').Job>} */
+const jobs = new List({ id: (job) => job.job_id, order: eventOrder, fetch: async () => ({ items: await api.publicJobs(recent) }) });
 const ownNames = signal(/** @type {Map<string, string>} */ (new Map())); // job id -> file name, of the user's own recent jobs
 const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
 const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
@@ -55,7 +58,6 @@ function take(now) {
 }
 
 const loadStats = () => api.workerStats().then(take, (error) => { failure.value = error.message; });
-const loadJobs = () => api.publicJobs(recent).then((all) => { jobs.value = all; }, () => {}); // the dashboard works without them
 const loadOwnNames = () => user.peek() && api.list('jobs', { limit: recent }).then((/** @type {{jobs: import('../conversions/jobs.js').Job[]}} */ own) => {
   if (user.peek()) ownNames.value = new Map(own.jobs.map(({ job_id: id, input_file: name }) => [id, name]));
 }, () => {}); // they stay masked
@@ -77,7 +79,7 @@ async function loadLines() {
 
 function load() {
   loadStats().then(loadLines);
-  loadJobs();
+  jobs.load(); // the dashboard works without them
   loadOwnNames();
   loadPast();
   loadWork();
@@ -108,9 +110,9 @@ function watch() {
 
 /** Inserts or updates a job from an event. @param {import('../conversions/jobs.js').Job} job */
 function takeJob(job) {
-  const others = jobs.peek().filter(({ job_id: id }) => id !== job.job_id);
-  if (others.length === jobs.peek().length) loadOwnNamesSoon();
-  jobs.value = [job, ...others].sort((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at)).slice(0, recent);
+  if (!jobs.of(job.job_id)) loadOwnNamesSoon();
+  jobs.put(job);
+  jobs.drop(jobs.ids.peek().slice(recent));
 }
 
 /** The view. */
@@ -125,7 +127,8 @@ export function Dashboard() {
   const { storage, workers } = now;
   const findings = now.findings ?? missing(workers);
   const nodes = isFirst ? workers.map((node) => ({ ...node, line: lines.value.get(node.worker_id) })) : workers;
-  const named = jobs.value.map((job) => ({ ...job, input_file: ownNames.value.get(job.job_id) ?? job.input_file }));
+  const named = jobs.ids.value.slice(0, recent).flatMap((id) => jobs.of(id)?.value ?? [])
+    .map((job) => ({ ...job, input_file: ownNames.value.get(job.job_id) ?? job.input_file }));
   return [
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' },
