@@ -109,9 +109,11 @@ func TestConversionsDoNotMakeResumedUploadsTemporary(t *testing.T) {
 	do(t, page, "pause them, and reload", click(`[data-upload="a.wav"] [data-action="pause"]`), click(`[data-upload="b.wav"] [data-action="pause"]`),
 		visible(row("b.wav", "paused")), chromedp.Reload(), visible(row("b.wav", "unfinished")), click(link("conversions")), visible("#tray"))
 	eval[bool](t, page, `(document.querySelector('#file-input').click = () => {}, true)`) // no file chooser
-	files = append(files, nodetest.File(t, "new.wav", tune("New", "", "", ""))) // temporary, like all that is added in this view
+	eval[bool](t, page, listen)
+	files = append(files, nodetest.File(t, "new.wav", tune("New", "", "", "")))
 	do(t, page, "choose both again, and another", click(`[data-upload="a.wav"] [data-action="again"]`), chooseFiles(files...),
-		visible(row("a.wav", "done")), visible(row("b.wav", "done")), visible(row("new.wav", "done")))
+		visible(row("a.wav", "done")), visible(row("b.wav", "done")))
+	isTrue(t, page, "the other is named", `said.some((text) => text.includes('new.wav: not the file of an interrupted upload'))`)
 	wantLibrary(t, ana, "a.wav", "b.wav")
 }
 

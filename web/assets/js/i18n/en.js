@@ -168,6 +168,7 @@ export default {
   'skipped.why.unfinished': 'download not finished',
   'skipped.why.empty': 'empty',
   'skipped.why.noMedia': 'not audio or video',
+  'skipped.why.otherFile': 'not the file of an interrupted upload; add it as a new one',
   'skipped.why.unreadable': 'could not be read',
 
   'library.title': 'Library',

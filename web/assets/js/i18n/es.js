@@ -173,6 +173,7 @@ export default {
   'skipped.why.unfinished': 'descarga sin terminar',
   'skipped.why.empty': 'vacío',
   'skipped.why.noMedia': 'no es audio ni vídeo',
+  'skipped.why.otherFile': 'no es el archivo de una subida interrumpida; añádelo como uno nuevo',
   'skipped.why.unreadable': 'no se pudo leer',
 
   'library.title': 'Biblioteca',

@@ -45,7 +45,7 @@ const rowHeight = 64; // estimated, in pixels
 
 let counter = 0;
 let maySend = false; // somebody is signed in
-let askedFor = /** @type {Upload | null} */ (null); // the unfinished upload for which the file picker is open
+let isResuming = false; // the file picker is open for an unfinished upload
 let warnedOfLimit = false; // the proxy's size limit was reported
 
 /** The upload of one file. Update it with change(), which redraws its row. */
@@ -190,12 +190,10 @@ const addsTemporary = () => view.value === 'conversions';
 /**
  * Queues files for upload, and reports the ones that are skipped.
  * @param {(File | DataTransferItem)[]} chosen
- * @param {Upload | null} [wanted] the unfinished upload whose file the user was asked for. Then files that are named like an unfinished
- *   upload keep its destination.
  */
-async function add(chosen, wanted = null) {
-  const isConverting = addsTemporary();
-  if (isConverting && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
+async function add(chosen) {
+  const temporary = addsTemporary();
+  if (temporary && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
   /** @type {import('./skipped.js').Skipped[]} */
   const skipped = [];
   /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
@@ -203,13 +201,11 @@ async function add(chosen, wanted = null) {
   const parts = filesOf(chosen, (path) => skip(path, 'unreadable'));
   const above = shownFolder(); // uploads go into the folder that is shown
   await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
-  const stored = (isConverting || wanted) && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
+  const stored = temporary && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
   for await (const part of parts) {
     const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
     for (const found of part) {
       const { file } = found;
-      const begun = wanted && [wanted, ...uploads.peek()].find(({ state, name }) => state === 'unfinished' && name === file.name);
-      const temporary = begun?.temporary ?? isConverting;
       if (temporary && (skippedByName(found) || !isMedia(found))) { // covers, subtitles and playlists would go into the library
         skip(found.path || file.name, skippedByName(found) || 'noMedia');
         continue;
@@ -220,7 +216,8 @@ async function add(chosen, wanted = null) {
       const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
       if (isPlaylist(found)) importFile(file);
       else if (reason) skip(found.path || file.name, reason);
-      else if (!(await goesOn(found, resumed, (upload) => wanted !== null || upload.temporary === temporary))) {
+      else if (!(await goesOn(found, resumed, temporary))) {
+        if (unfinishedOf(file, temporary).length) toast(t('upload.otherFile', { name: file.name }));
         const upload = new Upload(file.name, file.size, {
           file, temporary, ...(!temporary && { path, beside }), ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }),
         });
@@ -232,6 +229,26 @@ async function add(chosen, wanted = null) {
     if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);
     pump();
   }
+  report(skipped);
+}
+
+/**
+ * Resumes the unfinished uploads of files that the user was asked for, each to its own destination. Other files are skipped, because they
+ * could be meant for the library or not.
+ * @param {File[]} files
+ */
+async function resume(files) {
+  const [resumed, skipped] = /** @type {[Upload[], import('./skipped.js').Skipped[]]} */ ([[], []]);
+  for (const file of files) {
+    if (!(await goesOn({ file, path: '' }, resumed))) skipped.push({ path: file.name, reason: t('skipped.why.otherFile') });
+  }
+  if (resumed.length) queued.emit(resumed, files);
+  pump();
+  report(skipped);
+}
+
+/** @param {import('./skipped.js').Skipped[]} skipped */
+function report(skipped) {
   if (skipped.length === 1) toast(t('skipped.file', { name: skipped[0].path, reason: skipped[0].reason }));
   else if (skipped.length) toast(tn('skipped.count', skipped.length), '', { label: t('details.title'), run: () => showSkipped(skipped) });
 }
@@ -263,18 +280,25 @@ export function sendBeside(file, path) {
 }
 
 /**
+ * The unfinished uploads that have the name of a file.
+ * @param {File} file
+ * @param {boolean} [temporary] their destination; by default any
+ */
+const unfinishedOf = (file, temporary) =>
+  uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name && upload.temporary === (temporary ?? upload.temporary));
+
+/**
  * Resumes an unfinished upload if the file matches it. Returns whether it did.
  * @param {Found} found
  * @param {Upload[]} resumed gets the upload, if it is of a media file
- * @param {(upload: Upload) => boolean} suits whether the upload goes where the user wants the file
+ * @param {boolean} [temporary] see unfinishedOf
  */
-async function goesOn(found, resumed, suits) {
+async function goesOn(found, resumed, temporary) {
   const { file } = found;
-  const started = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name && suits(upload));
+  const started = unfinishedOf(file, temporary);
   const same = (await Promise.all(started.map((upload) => upload.before.is(file)))).map((is, i) => is && started[i]).find(Boolean);
   same?.change({ file, state: 'waiting' });
   if (same && isMedia(found)) resumed.push(same);
-  if (!same && started.length) toast(t('upload.otherFile', { name: file.name }));
   return Boolean(same);
 }
 
@@ -393,8 +417,8 @@ export function ChooseFiles() {
   // Browsers have no MIME type, or a wrong one, for many of these.
   const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
-    add([...(input.files ?? [])], askedFor);
-    askedFor = null;
+    (isResuming ? resume : add)([...(input.files ?? [])]);
+    isResuming = false;
     input.value = ''; // so that the same file can be chosen again
   };
   const hidden = addsTemporary(); // their labels promise the library, so the drop zone has buttons of its own
@@ -406,7 +430,7 @@ export function ChooseFiles() {
       icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
       h('input', {
         class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange,
-        onCancel: () => { askedFor = null; },
+        onCancel: () => { isResuming = false; },
       })),
   ];
 }
@@ -457,7 +481,7 @@ function Row({ upload, place }) {
         'aria-label': t('upload.progressName', { name }),
       }),
       h('span', { class: 'small muted upload-status' }, statusText(upload))),
-    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? askFor(upload) : goOn(upload)) },
+    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? askForFile() : goOn(upload)) },
       t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
     (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
       tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause',
@@ -469,9 +493,9 @@ function Row({ upload, place }) {
     }));
 }
 
-/** Lets the user pick the file of an unfinished upload. @param {Upload} upload */
-function askFor(upload) {
-  askedFor = upload;
+/** Lets the user pick the file of an unfinished upload. */
+function askForFile() {
+  isResuming = true;
   document.getElementById('file-input')?.click();
 }
 
