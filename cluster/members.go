@@ -69,6 +69,7 @@ type peer struct {
 
 	probed     string    // the gossip address that memberlist last accepted
 	heardAt    time.Time // its last sign of life while it is [peer.unprobed]; zero otherwise
+	farewell   uint64    // the epoch in which it sent a [farewell]
 	connection Connection
 	route      route
 }
@@ -160,7 +161,7 @@ func (t *peerTable) markGone(id state.NodeID, m meta) {
 	case p.state == Alive && m.epoch < p.meta.epoch: // the node has moved
 		p.heardAt = time.Now()
 	default:
-		p.state, p.since, p.heardAt = Dead, time.Now(), time.Time{}
+		p.state, p.since, p.heardAt = p.goneState(), time.Now(), time.Time{}
 		if m.leaving && m.epoch == p.meta.epoch {
 			p.state = Left
 		}

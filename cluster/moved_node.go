@@ -80,7 +80,7 @@ func (g *gossip) dropSilent() {
 	t.mu.Lock()
 	for _, p := range t.peers {
 		if p.unprobed() && time.Since(p.heardAt) > limit {
-			p.state, p.since, p.heardAt, dropped = Dead, time.Now(), time.Time{}, true
+			p.state, p.since, p.heardAt, dropped = p.goneState(), time.Now(), time.Time{}, true
 		}
 	}
 	t.mu.Unlock()

@@ -158,7 +158,11 @@ func TestWireGossipsSignificantChanges(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(meta{name: "a", zone: "b", version: "c", host: "d"}.encode())
 	f.Add(report{id: someID, epoch: 1, seq: 1, load: Load{CPU: 1, MemoryTotal: 1 << 40, Work: Work{Encoders: 1 << 63}}}.encode())
+	f.Add(farewell{someID, 1}.encode())
 	f.Fuzz(func(t *testing.T, data []byte) {
+		if bye, ok := decodeFarewell(data); ok && !bytes.HasPrefix(data, bye.encode()) {
+			t.Errorf("%x came back as %x", data, bye.encode())
+		}
 		if m, err := decodeMeta(string(someID), data); err == nil {
 			if again, err := decodeMeta(string(someID), m.encode()); err != nil || again != m {
 				t.Errorf("%+v came back as %+v, %v", m, again, err)
