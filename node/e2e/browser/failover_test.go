@@ -2,10 +2,12 @@ package browser_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
+	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
@@ -55,8 +57,15 @@ func TestFailoverToNodesThatJoinedLater(t *testing.T) {
 	m.Node(1).Kill()
 	m.Node(2).Kill()
 	do(t, page, "hear that no node responds", visible(`#condition [data-found="unknown"]`), absent("#node-cards"))
+	eval[bool](t, page, `(new MutationObserver(() => { window.firstNews ??= document.querySelector('#node-cards') &&
+		document.querySelector('#condition h1').textContent; }).observe(document.body, {childList: true, subtree: true}), true)`)
 	m.Node(0).RestartOffline()
 	road.leadTo(t, m.Node(0).URL())
-	do(t, page, "see a node return", visible(chromedp.CSS(fmt.Sprintf(`#node-cards [data-node=%q]`, m.Node(0).Name()))))
+	m.Node(1).Change(func(cfg *node.Config) { cfg.Join = []string{m.Node(0).GossipAddr()} })
+	m.Node(1).Restart() // a node that restarts alone answers no questions
+	do(t, page, "see the nodes return", visible(chromedp.CSS(fmt.Sprintf(`#node-cards [data-node=%q]`, m.Node(0).Name()))))
+	if news := eval[string](t, page, `firstNews`); strings.HasPrefix(news, m.Node(0).Name()+" has ") {
+		t.Errorf("the page says %q, as it did before that node returned", news)
+	}
 	noComplaints(t, page)
 }
