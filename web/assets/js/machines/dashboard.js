@@ -100,7 +100,7 @@ function watch() {
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
   const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery),
     setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery), setInterval(seen(loadLines), workEvery)];
-  const unwatch = unreachable.subscribe((is) => { if (is) stats.value = null; }); // they must not reappear as news when a node returns
+  const unwatch = unreachable.subscribe((is) => { if (is) failure.value = t('error.network'); }); // until new stats arrive
   load();
   return () => {
     unwatch();

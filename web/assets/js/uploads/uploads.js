@@ -45,7 +45,7 @@ const rowHeight = 64; // estimated, in pixels
 
 let counter = 0;
 let maySend = false; // somebody is signed in
-let isResuming = false; // the file picker is open for an unfinished upload
+let askedFor = /** @type {Upload | null} */ (null); // the unfinished upload for which the file picker is open
 let warnedOfLimit = false; // the proxy's size limit was reported
 
 /** The upload of one file. Update it with change(), which redraws its row. */
@@ -236,11 +236,14 @@ async function add(chosen) {
  * Resumes the unfinished uploads of files that the user was asked for, each to its own destination. Other files are skipped, because they
  * could be meant for the library or not.
  * @param {File[]} files
+ * @param {Upload} asked its destination comes first, if a file is unfinished for both
  */
-async function resume(files) {
+async function resume(files, { temporary }) {
   const [resumed, skipped] = /** @type {[Upload[], import('./skipped.js').Skipped[]]} */ ([[], []]);
   for (const file of files) {
-    if (!(await goesOn({ file, path: '' }, resumed))) skipped.push({ path: file.name, reason: t('skipped.why.otherFile') });
+    const found = { file, path: '' };
+    const isKnown = await goesOn(found, resumed, temporary) || await goesOn(found, resumed, !temporary);
+    if (!isKnown) skipped.push({ path: file.name, reason: t('skipped.why.otherFile') });
   }
   if (resumed.length) queued.emit(resumed, files);
   pump();
@@ -282,16 +285,16 @@ export function sendBeside(file, path) {
 /**
  * The unfinished uploads that have the name of a file.
  * @param {File} file
- * @param {boolean} [temporary] their destination; by default any
+ * @param {boolean} temporary their destination
  */
 const unfinishedOf = (file, temporary) =>
-  uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name && upload.temporary === (temporary ?? upload.temporary));
+  uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name && upload.temporary === temporary);
 
 /**
  * Resumes an unfinished upload if the file matches it. Returns whether it did.
  * @param {Found} found
  * @param {Upload[]} resumed gets the upload, if it is of a media file
- * @param {boolean} [temporary] see unfinishedOf
+ * @param {boolean} temporary the destination that the upload must have
  */
 async function goesOn(found, resumed, temporary) {
   const { file } = found;
@@ -417,20 +420,22 @@ export function ChooseFiles() {
   // Browsers have no MIME type, or a wrong one, for many of these.
   const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
-    (isResuming ? resume : add)([...(input.files ?? [])]);
-    isResuming = false;
+    const files = [...(input.files ?? [])];
+    if (askedFor) resume(files, askedFor);
+    else add(files);
+    askedFor = null;
     input.value = ''; // so that the same file can be chosen again
   };
+  const handlers = { onChange, onClick: () => { askedFor = null; } }; // not every browser says that its picker was dismissed
   const hidden = addsTemporary(); // their labels promise the library, so the drop zone has buttons of its own
   return [
     h('label', { key: 'folder', class: 'button choose-folder', title: t('upload.folder'), hidden },
       icon('plus', 'icon-small'), h('span', null, t('upload.folder')),
-      h('input', { class: 'visually-hidden', id: 'folder-input', type: 'file', webkitdirectory: true, 'aria-label': t('upload.folder'), onChange })),
+      h('input', { class: 'visually-hidden', id: 'folder-input', type: 'file', webkitdirectory: true, 'aria-label': t('upload.folder'), ...handlers })),
     h('label', { key: 'files', class: 'button choose-files', title: t('upload.drop'), hidden },
       icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
       h('input', {
-        class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange,
-        onCancel: () => { isResuming = false; },
+        class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), ...handlers,
       })),
   ];
 }
@@ -481,7 +486,7 @@ function Row({ upload, place }) {
         'aria-label': t('upload.progressName', { name }),
       }),
       h('span', { class: 'small muted upload-status' }, statusText(upload))),
-    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? askForFile() : goOn(upload)) },
+    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? askFor(upload) : goOn(upload)) },
       t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
     (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
       tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause',
@@ -493,10 +498,10 @@ function Row({ upload, place }) {
     }));
 }
 
-/** Lets the user pick the file of an unfinished upload. */
-function askForFile() {
-  isResuming = true;
+/** Lets the user pick the file of an unfinished upload. @param {Upload} upload */
+function askFor(upload) {
   document.getElementById('file-input')?.click();
+  askedFor = upload; // the click has reset it
 }
 
 /** @param {Upload} upload */
