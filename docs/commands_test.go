@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -20,23 +22,11 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// pages are those whose commands are run, in the order in which one reader goes
-// through them on one machine.
-var pages = []string{
-	"README.md", "docs/using.md", "docs/transcode.md", "docs/codecs.md", "docs/api.md", "docs/install.md", "docs/https.md",
-	"docs/mesh.md", "docs/settings.md", "docs/troubleshooting.md", "docs/backup.md",
-}
-
-// commands finds what is run: blocks that begin with ```sh and no more, and in
-// comments, which readers do not see, what they do by hand: <!-- run: stop two -->.
-// A block that cannot run here says what it lacks: ```sh needs docker.
-var commands = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$|^<!-- run: (.*?) -->$")
-
 // pagePorts are those that stand in the pages. Each gets a reserved one in its place.
 var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 
-// TestCommands runs the commands of the pages as they stand there, in one shell
-// that session.sh makes, from a copy of the repository without data.
+// TestCommands runs the examples of the README, the tutorials and the guides. Each page
+// gets a shell that session.sh makes, in a copy of the repository without data.
 func TestCommands(t *testing.T) {
 	if exec.Command("bash", "-c", "((BASH_VERSINFO[0] >= 5))").Run() != nil {
 		suite.Missing(t, "bash 5")
@@ -44,22 +34,34 @@ func TestCommands(t *testing.T) {
 	for _, tool := range []string{"jq", "zstd", "curl", "make"} {
 		suite.Tool(t, tool)
 	}
-	script, err := os.ReadFile("session.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, page := range pages {
-		text, err := os.ReadFile(filepath.Join("..", page))
-		if err != nil {
-			t.Fatal(err)
+	for page, text := range texts(t, ".md") {
+		if page != "README.md" && !isGuide(page) {
+			continue
 		}
-		for _, at := range commands.FindAllSubmatchIndex(text, -1) {
-			line := 1 + bytes.Count(text[:at[0]], []byte("\n"))
-			from, to := max(at[2], at[4]), max(at[3], at[5])
-			script = fmt.Appendf(script, "\nat %s:%d\n%s\n", page, line, text[from:to])
+		if examples := examplesOf(page, text); examples != nil {
+			t.Run(strings.TrimSuffix(path.Base(page), ".md"), func(t *testing.T) {
+				t.Parallel()
+				followPage(t, page, examples)
+			})
 		}
 	}
-	script = bytes.ReplaceAll(script, []byte("/mnt/nas"), []byte(t.TempDir())) // the NAS of the examples
+}
+
+func followPage(t *testing.T, page string, examples []example) {
+	script, outputs := []byte(read(t, "docs/session.sh")), t.TempDir()
+	if page != "README.md" {
+		script = fmt.Appendf(script, "\ninstall_malla %q\n", nodetest.Program(t))
+	}
+	if path.Dir(page) == "docs" {
+		script = append(script, "first_node\n"...)
+	}
+	for i, e := range examples {
+		form := "{\n%s\n} >\"$output\" 2>&1\n"
+		if e.fails() {
+			form = "if {\n%s\n} >\"$output\" 2>&1; then false; fi\n"
+		}
+		script = fmt.Appendf(script, "at %s \"$OUTPUTS/%d\"\n"+form, e.place, i, e.command)
+	}
 	free := map[string]string{}
 	script = pagePorts.ReplaceAllFunc(script, func(p []byte) []byte {
 		if free[string(p)] == "" {
@@ -67,15 +69,25 @@ func TestCommands(t *testing.T) {
 		}
 		return []byte(free[string(p)])
 	})
-	log := logfile.New(t, "the shell")
-	if err := run(t, script, log); err != nil {
+	log, nas := logfile.New(t, "the shell"), t.TempDir()
+	script = bytes.ReplaceAll(script, []byte("/mnt/nas"), []byte(nas))
+	if err := run(t, script, log, "OUTPUTS="+outputs); err != nil {
 		places, failures := log.Lines("== "), log.Lines("failed: ")
-		t.Errorf("%v %s%s", err, strings.Join(places[max(0, len(places)-1):], ""), strings.Join(failures, ""))
+		t.Fatalf("%v %s%s", err, strings.Join(places[max(0, len(places)-1):], ""), strings.Join(failures, ""))
+	}
+	for i, e := range examples {
+		printed, err := os.ReadFile(filepath.Join(outputs, strconv.Itoa(i)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if lines := e.missing(strings.ReplaceAll(string(printed), nas, "/mnt/nas")); lines != nil {
+			t.Errorf("%s: %s\ndid not print:\n%s\nbut:\n%s", e.place, e.command, strings.Join(lines, "\n"), printed)
+		}
 	}
 }
 
 // run runs a script from a copy of the repository, and ends what it left running.
-func run(t *testing.T, script []byte, log logfile.File) error {
+func run(t *testing.T, script []byte, log logfile.File, variables ...string) error {
 	dir, file := repository(t), filepath.Join(t.TempDir(), "script")
 	if err := os.WriteFile(file, script, 0o600); err != nil {
 		t.Fatal(err)
@@ -83,7 +95,7 @@ func run(t *testing.T, script []byte, log logfile.File) error {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", file)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = dir, log.File, log.File, environment(t, dir)
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = dir, log.File, log.File, append(environment(t, dir), variables...)
 	if err := group.Start(cmd); err != nil {
 		return err
 	}
@@ -126,5 +138,5 @@ func environment(t *testing.T, dir string) []string {
 		}
 		env = append(env, name+"="+strings.TrimSpace(string(path)))
 	}
-	return append(env, "HOME="+dir, "XDG_CONFIG_HOME="+dir+"/.config", "MALLA_ADVERTISE=127.0.0.1")
+	return append(env, "HOME="+dir, "XDG_CONFIG_HOME="+dir+"/.config", "XDG_CACHE_HOME="+dir+"/cache", "MALLA_ADVERTISE=127.0.0.1")
 }

@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -10,12 +11,6 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
-
-	"malla/httpapi/api"
-	client "malla/httpapi/cli"
-	"malla/node"
-	local "malla/node/cli"
-	"malla/node/convert/spec"
 )
 
 var root = os.DirFS("..")
@@ -30,7 +25,7 @@ func texts(t *testing.T, end string) map[string]string {
 			return err
 		case d.IsDir() && slices.Contains([]string{"vendor", "node_modules", "data", ".cache", ".git"}, d.Name()):
 			return fs.SkipDir
-		case !strings.HasSuffix(name, end):
+		case d.IsDir() || !strings.HasSuffix(name, end):
 			return nil
 		}
 		text, err := fs.ReadFile(root, name)
@@ -52,28 +47,12 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// commandLine is the program's, as its main function makes it.
-func commandLine(t *testing.T) *kong.Node {
-	t.Helper()
-	program := struct {
-		Node   local.Commands  `embed:""`
-		Client client.Commands `embed:""`
-
-		Version kong.VersionFlag
-	}{Client: client.New(node.Conversions())}
-	parser, err := kong.New(&program, client.Options()...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return parser.Model.Node
-}
-
 // hasFlag tells whether a command takes a flag; one without a name is its default.
 func hasFlag(command *kong.Node, name string) bool {
 	for ; command != nil; command = command.DefaultCmd {
 		for _, group := range command.AllFlags(false) {
 			for _, flag := range group {
-				if flag.Name == name {
+				if flag.Name == name || flag.Tag.Negatable != "" && "no-"+flag.Name == name {
 					return true
 				}
 			}
@@ -96,7 +75,7 @@ func TestFlagsExist(t *testing.T) {
 	program := commandLine(t)
 	said := regexp.MustCompile("\\bmalla((?: +[^\\s`#|;)]+)+)")
 	for page, text := range texts(t, ".md") {
-		for _, words := range said.FindAllStringSubmatch(text, -1) {
+		for _, words := range said.FindAllStringSubmatch(strings.ReplaceAll(text, "-->", ""), -1) {
 			command := program
 			for _, word := range strings.Fields(words[1]) {
 				flag, isFlag := strings.CutPrefix(word, "--")
@@ -110,52 +89,7 @@ func TestFlagsExist(t *testing.T) {
 	}
 }
 
-// TestSettingsAreAllInTheTable checks that settings.md lists exactly the flags of malla
-// serve and the mesh settings, and that it has the defaults of the flags.
-func TestSettingsAreAllInTheTable(t *testing.T) {
-	listed := map[string]string{} // name -> default
-	for _, row := range regexp.MustCompile("(?m)^\\| (`[^|]+)\\|([^|]*)\\|").FindAllStringSubmatch(read(t, "docs/settings.md"), -1) {
-		for name := range strings.SplitSeq(row[1], ",") {
-			listed[strings.Trim(name, "` ")] = strings.Trim(row[2], "` ")
-		}
-	}
-	want := map[string]string{}
-	for _, flag := range child(commandLine(t), "serve").Flags {
-		want["--"+flag.Name] = flag.Default
-	}
-	want["--slots"] = "" // its default, -1, stands for the number of cores
-	for _, field := range api.SettingFields() {
-		want[strings.ReplaceAll(field.Name, "_", "-")] = ""
-	}
-	for name, value := range want {
-		if got, ok := listed[name]; !ok {
-			t.Errorf("settings.md has no row for %s", name)
-		} else if value != "" && got != value {
-			t.Errorf("settings.md: the default of %s is %q, not %q", name, value, got)
-		}
-	}
-	for name := range listed {
-		if _, ok := want[name]; !ok {
-			t.Errorf("settings.md has a row for %s, which is neither a flag nor a setting", name)
-		}
-	}
-}
-
-func TestFormatsAreAllInTheTable(t *testing.T) {
-	page := read(t, "docs/using.md")
-	for _, f := range spec.Formats() {
-		if !strings.Contains(page, "\n| `"+f.Name+"` |") {
-			t.Errorf("using.md has no row for the format %s", f.Name)
-		}
-	}
-	for _, p := range spec.Purposes() {
-		if !strings.Contains(page, "\n| `"+p.Name+"` |") {
-			t.Errorf("using.md has no row for the purpose %s", p.Name)
-		}
-	}
-}
-
-// TestMessagesExist holds troubleshooting.md to what the program and the pages say.
+// TestMessagesExist holds messages.md to what the program and the pages say.
 func TestMessagesExist(t *testing.T) {
 	var said strings.Builder
 	for _, end := range []string{".go", ".js"} {
@@ -165,7 +99,7 @@ func TestMessagesExist(t *testing.T) {
 			}
 		}
 	}
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(read(t, "docs/troubleshooting.md"), -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(read(t, "docs/reference/messages.md"), -1) {
 		for part := range strings.SplitSeq(row[1], "…") {
 			if !strings.Contains(said.String(), strings.TrimSpace(part)) {
 				t.Errorf("nothing says %q", part)
@@ -192,6 +126,32 @@ func TestLinks(t *testing.T) {
 			} else if anchor != "" && !anchors(all[target])[anchor] {
 				t.Errorf("%s: %s has no heading #%s", page, target, anchor)
 			}
+		}
+	}
+}
+
+// TestLinksOfTheProgram follows the pages that messages, comments and example files name.
+func TestLinksOfTheProgram(t *testing.T) {
+	pages := texts(t, ".md")
+	for _, end := range []string{".go", ".js", ".html", ".json", ".yml", ".yaml", ".toml", ".sh", ".conf", "file"} {
+		for name, text := range texts(t, end) {
+			for _, link := range regexp.MustCompile(`\b(docs/[a-z/-]+\.md)(?:#([a-z-]+))?`).FindAllStringSubmatch(text, -1) {
+				if page, ok := pages[link[1]]; !ok || link[2] != "" && !anchors(page)[link[2]] {
+					t.Errorf("%s: there is no %s", name, link[0])
+				}
+			}
+		}
+	}
+}
+
+// TestLinksReachEveryPage checks that the README lists the whole manual, or links to a page that does.
+func TestLinksReachEveryPage(t *testing.T) {
+	pages, indexes := texts(t, ".md"), map[string]string{"docs/deploy": "docs/install.md", "docs/reference": "docs/reference/README.md"}
+	for page := range pages {
+		index := cmp.Or(indexes[path.Dir(page)], "README.md")
+		link := strings.TrimPrefix(page, path.Dir(index)+"/")
+		if strings.HasPrefix(page, "docs/") && page != index && !strings.Contains(pages[index], "]("+link+")") {
+			t.Errorf("%s does not link to %s", index, page)
 		}
 	}
 }

@@ -1,37 +1,48 @@
 # The shell in which TestCommands runs the commands of the pages. What a reader does by hand, and in terminals
 # of its own, is done by the functions here.
 set -euo pipefail
-trap 'echo "failed: $BASH_COMMAND"' ERR
+exec 3>&1 # the log, while the output of a command goes to a file
+trap 'echo "failed: $BASH_COMMAND" >&3' ERR
+trap 'at "the end" /dev/null' EXIT
+output=/dev/null
 password='correct horse'
 declare -A nodes # name -> process
 link=            # of the first administrator
 code=            # the last join code
+inviter=         # the process of malla transcode --invite
 
 # The name and the ports of the new node in each directory. The test replaces them with reserved ports.
 declare -A places=(
-    [data]='first 8000 7946 7947' [data2]='two 8001 7948 7949' [data3]='three 8002 7950 7951' [data4]='four 8003 7952 7953'
-    [moved]=four [trial]='trial 8005 7954 7955'
+    [data]='one 8000 7946 7947' [data2]='two 8001 7948 7949' [data3]='three 8002 7950 7951' [data4]='four 8003 7952 7953'
+    [one]='one 8000 7946 7947' [two]='two 8001 7948 7949' [three]='three 8002 7950 7951'
+    [helper]='laptop 8007 7956 7957' [moved]=four [trial]='trial 8005 7954 7955'
 )
 
-at() { printf '\n== %s, after %s s\n' "$1" "$SECONDS"; }
+# at logs the output of the last example, and names the place and the output file of the next.
+at() {
+    cat "$output" >&3
+    output=$2
+    [ "$output" = /dev/null ] || printf '\n== %s, after %s s\n' "$1" "$SECONDS" >&3
+}
 
 # in_a_terminal starts a node, and returns once it has said that it is ready.
 in_a_terminal() {
     local data=data name http gossip peer settings=() out line ready=
+    if [ -n "$inviter" ]; then data=helper && set -- "$@" --data helper; fi
     if [[ "$*" =~ --data\ ([a-z0-9]+) ]]; then data=${BASH_REMATCH[1]}; fi
     read -r name http gossip peer <<<"${places[$data]:-$data}"
     [ -e "$data" ] || settings=("MALLA_NAME=$name" "MALLA_HTTP=:$http" "MALLA_GOSSIP=:$gossip" "MALLA_PEER=:$peer")
     exec {out}< <(exec env "${settings[@]}" "${@/#CODE/$code}" 2>&1)
     nodes[$name]=$!
     while read -r line <&"$out"; do
-        echo "$name: $line"
+        echo "$line"
         case "$line" in
         'malla is ready:'*) ready=yes ;;
         'First administrator:'*) link=$(cut -d ' ' -f 3 <<<"$line") ;;
         '') [ -z "$ready" ] || break ;;
         esac
     done
-    sed -u "s/^/$name: /" <&"$out" &
+    sed -u "s/^/$name: /" <&"$out" >&3 2>&3 &
     [ -n "$ready" ]
 }
 
@@ -45,7 +56,7 @@ stop() {
 pkill() {
     local pid
     for pid in "${nodes[@]}"; do
-        if [[ "$(tr '\0' ' ' <"/proc/$pid/cmdline" || ps -o args= -p "$pid")" =~ $3 ]]; then
+        if kill -0 "$pid" 2>/dev/null && [[ "$(tr '\0' ' ' <"/proc/$pid/cmdline" || ps -o args= -p "$pid")" =~ $3 ]]; then
             kill "$1" "$pid"
             wait "$pid" || true
             return
@@ -59,11 +70,38 @@ open_link() {
     curl -fsS "${link%%/#*}/auth/setup" -d "{\"token\": \"${link##*=}\", \"username\": \"$1\", \"password\": \"$password\"}"
 }
 
+# invite starts malla transcode --invite, and returns once it has printed its code. Its standard output is a full pipe, so it
+# cannot print its result and end before the other computer has joined.
+invite() {
+    local line
+    mkfifo result said
+    yes '' >result &
+    filler=$!
+    exec {result}<result
+    "$@" >result 2>said &
+    inviter=$!
+    exec {said}<said
+    until [[ "${line-}" =~ --join\ (.*) ]]; do
+        read -r line <&"$said"
+        echo "$line"
+    done
+    code=${BASH_REMATCH[1]}
+}
+
+# finish lets that command end, and prints the rest of its output.
+finish() {
+    kill "$filler"
+    grep . <&"$result"
+    cat <&"$said"
+    wait "$inviter"
+}
+
 run_malla() {
     case "${*:2}" in
     serve*) in_a_terminal "$@" ;;
     login*) "$@" --password-stdin <<<"$password" ;;
-    'nodes invite') code=$("$@" | sed 's/^malla serve --join //') ;;
+    transcode*--invite) invite "$@" ;;
+    'nodes invite' | 'nodes invite --convert-only') "$@" | tee invitation && code=$(sed 's/^malla serve --join //' invitation) ;;
     *) "${@/#CODE/$code}" ;;
     esac
 }
@@ -75,3 +113,42 @@ make() {
     *) command make "$@" ;;
     esac
 }
+
+install_malla() {
+    mkdir bin
+    ln -s "$1" bin/malla
+    PATH=$PWD/bin:$PATH
+}
+
+# first_node is where every guide begins: one node, and an administrator who has logged in.
+first_node() {
+    malla serve --data data
+    open_link alice
+    malla login alice --server http://localhost:8000
+}
+
+add_node() {
+    malla nodes invite
+    malla serve --data "$1" --join CODE
+}
+
+# await repeats a command until it prints a text.
+await() { until grep -E "$1" <<<"$("${@:2}" 2>&1)"; do sleep 0.2; done; }
+
+# film makes a short film with 5.1 sound in English, stereo in Spanish, and subtitles.
+film() {
+    mkdir -p "$(dirname "$1")"
+    printf '1\n00:00:00,000 --> 00:00:01,000\nHello\n' >.subtitles.srt
+    ffmpeg -v error -f lavfi -i "testsrc2=d=${2:-1}:s=128x72:r=5" -f lavfi -i "anullsrc=5.1:d=${2:-1}" -f lavfi -i "sine=$((200 + ++made)):d=${2:-1}" \
+        -i .subtitles.srt -map 0 -map 1 -map 2 -map 3 -c:a ac3 -c:s srt -ac:a:1 2 -preset ultrafast \
+        -metadata:s:a:0 language=eng -metadata:s:a:1 language=spa -metadata:s:s language=eng "$1"
+}
+
+# song makes songs that differ from all others.
+song() {
+    for file; do
+        mkdir -p "$(dirname "$file")"
+        ffmpeg -v error -f lavfi -i "sine=$((200 + ++made)):d=1" "$file"
+    done
+}
+made=0

@@ -18,7 +18,7 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestContract is the legacy API, which docs/api.md defines: every route and every
+// TestContract is the legacy API, which docs/reference/api.md defines: every route and every
 // refusal.
 func TestContract(t *testing.T) {
 	r := apitest.New(t)

@@ -118,8 +118,8 @@ func (s *Server) ownRoutes() endpoint.Group {
 			Doc: doc{
 				ID:   "getMe",
 				Text: "Get your account",
-				More: "`whose` is `all` if a page should also show other people's files by default: see \"Sharing\" in " +
-					"`docs/using.md`. The response also says whether two-factor authentication is on, whether single " +
+				More: "`whose` is `all` if a page should also show other people's files by default: see \"Family library\" in " +
+					"`docs/reference/access.md`. The response also says whether two-factor authentication is on, whether single " +
 					"sign-on is connected, and whether you have a password.",
 				Gives: api.Me{},
 			},

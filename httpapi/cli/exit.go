@@ -15,7 +15,7 @@ import (
 	"malla/httpapi/api"
 )
 
-// Exit codes, as docs/using.md lists them.
+// Exit codes, as docs/reference/scripts.md lists them.
 const (
 	exitDone        = 0
 	exitFailed      = 1

@@ -83,7 +83,8 @@ To add a node, create a join code, and start the new node with it:
 
 If a default port or the host name is taken, a new node chooses another. It remembers its
 secret, name, ports, zone, advertised address and the other nodes, so --data is enough to
-restart it. Pass other flags, such as those for HTTPS, at every start.
+restart it. A convert-only node also remembers that role, and --slots. Pass other flags,
+such as those for HTTPS, at every start.
 
 A node that left its mesh, or was removed from it, exits with code 6 at every start. Tell
 your supervisor not to restart it then (systemd: RestartPreventExitStatus=6).`

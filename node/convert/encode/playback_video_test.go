@@ -173,7 +173,7 @@ func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
 		in := mediatest.Write(t, "in.ts", slices.Concat(first, row.then))
 		shapes, _ := ffmpegtest.Command(t, "-i", in, "-vf", "showinfo", "-f", "null", "-").CombinedOutput()
 		if row.above && !bytes.Contains(shapes, []byte("sar:64/45")) {
-			t.Log("FFmpeg 7 and later tell no filter that the shape of the pixels has changed, as docs/conversions.md says")
+			t.Log("FFmpeg 7 and later tell no filter that the shape of the pixels has changed, as docs/reference/conversions.md says")
 			continue
 		}
 		copied := filepath.Join(t.TempDir(), "copy")
