@@ -34,6 +34,7 @@ func TestCommands(t *testing.T) {
 	for _, tool := range []string{"jq", "zstd", "curl", "make"} {
 		suite.Tool(t, tool)
 	}
+	program := nodetest.Program(t)
 	for page, text := range texts(t, ".md") {
 		if page != "README.md" && !isGuide(page) {
 			continue
@@ -41,16 +42,16 @@ func TestCommands(t *testing.T) {
 		if examples := examplesOf(page, text); examples != nil {
 			t.Run(strings.TrimSuffix(path.Base(page), ".md"), func(t *testing.T) {
 				t.Parallel()
-				followPage(t, page, examples)
+				followPage(t, program, page, examples)
 			})
 		}
 	}
 }
 
-func followPage(t *testing.T, page string, examples []example) {
+func followPage(t *testing.T, program, page string, examples []example) {
 	script, outputs := []byte(read(t, "docs/session.sh")), t.TempDir()
 	if page != "README.md" {
-		script = fmt.Appendf(script, "\ninstall_malla %q\n", nodetest.Program(t))
+		script = fmt.Appendf(script, "\ninstall_malla %q\n", program)
 	}
 	if path.Dir(page) == "docs" {
 		script = append(script, "first_node\n"...)
