@@ -99,7 +99,11 @@ func TestMessagesExist(t *testing.T) {
 			}
 		}
 	}
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(read(t, "docs/reference/messages.md"), -1) {
+	rows := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(read(t, "docs/reference/messages.md"), -1)
+	if rows == nil {
+		t.Fatal("the page has no messages")
+	}
+	for _, row := range rows {
 		for part := range strings.SplitSeq(row[1], "…") {
 			if !strings.Contains(said.String(), strings.TrimSpace(part)) {
 				t.Errorf("nothing says %q", part)

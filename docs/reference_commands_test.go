@@ -21,7 +21,7 @@ var listedElsewhere = regexp.MustCompile(`(?s)\n\n(Formats:|    signup ).*`)
 func writeCommands(t *testing.T, page *markdown) {
 	program := commandLine(t)
 	page.paragraph("# Commands")
-	page.paragraph("`malla help COMMAND` prints the same. [Scripts](scripts.md) has exit codes, failover, and how to name a file.")
+	page.paragraph("`malla help COMMAND` prints the same. [Commands in scripts](scripts.md) has exit codes, failover, and how to name a file.")
 	groups := strings.Split(strings.TrimSpace(runCommand(t, nil, "help", "all")), "\n\n")
 
 	var index [][]string
@@ -79,7 +79,9 @@ func writeCommand(page *markdown, command *kong.Node) {
 		rows = append(rows, []string{code(argument.Summary()), prose(argument.Help)})
 	}
 	talksToNode := hasFlag(command, "consistency")
-	own := func(f *kong.Flag) bool { return !isConversionOption(f) && !(talksToNode && slices.Contains(sharedFlags, f.Name)) }
+	own := func(f *kong.Flag) bool {
+		return !isConversionOption(f) && !(talksToNode && slices.Contains(sharedFlags, f.Name))
+	}
 	page.table("Argument or flag | Meaning", append(rows, flagRows(flags, own)...))
 }
 

@@ -1,6 +1,6 @@
 # The shell in which TestCommands runs the commands of the pages. What a reader does by hand, and in terminals
 # of its own, is done by the functions here.
-set -euo pipefail
+set -Eeuo pipefail
 exec 3>&1 # the log, while the output of a command goes to a file
 trap 'echo "failed: $BASH_COMMAND" >&3' ERR
 trap 'at "the end" /dev/null' EXIT
@@ -15,7 +15,7 @@ inviter=         # the process of malla transcode --invite
 declare -A places=(
     [data]='one 8000 7946 7947' [data2]='two 8001 7948 7949' [data3]='three 8002 7950 7951' [data4]='four 8003 7952 7953'
     [one]='one 8000 7946 7947' [two]='two 8001 7948 7949' [three]='three 8002 7950 7951'
-    [helper]='laptop 8007 7956 7957' [moved]=four [trial]='trial 8005 7954 7955'
+    [helper]='laptop 8007 7956 7957' [moved]=four
 )
 
 # at logs the output of the last example, and names the place and the output file of the next.
@@ -133,22 +133,35 @@ add_node() {
 }
 
 # await repeats a command until it prints a text.
-await() { until grep -E "$1" <<<"$("${@:2}" 2>&1)"; do sleep 0.2; done; }
+await() {
+    local now before=
+    until now=$("${@:2}" 2>&1 || true) && [[ $now =~ $1 ]]; do
+        [ "$now" = "$before" ] || echo "$now" >&3
+        before=$now
+        sleep 0.2
+    done
+}
 
-# film makes a short film with 5.1 sound in English, stereo in Spanish, and subtitles.
+# probe prints what ffprobe says about a file, on one line.
+probe() { ffprobe -v error -of default=nw=1:nk=1 -show_entries "$1" "$2" | xargs; }
+
+# film makes a short film with 5.1 sound in English, stereo in Spanish, and subtitles. It is too short to be split: the tests in
+# node/e2e check that other nodes encode segments and take them over.
 film() {
     mkdir -p "$(dirname "$1")"
     printf '1\n00:00:00,000 --> 00:00:01,000\nHello\n' >.subtitles.srt
     ffmpeg -v error -f lavfi -i "testsrc2=d=${2:-1}:s=128x72:r=5" -f lavfi -i "anullsrc=5.1:d=${2:-1}" -f lavfi -i "sine=$((200 + ++made)):d=${2:-1}" \
         -i .subtitles.srt -map 0 -map 1 -map 2 -map 3 -c:a ac3 -c:s srt -ac:a:1 2 -preset ultrafast \
-        -metadata:s:a:0 language=eng -metadata:s:a:1 language=spa -metadata:s:s language=eng "$1"
+        -metadata:s:a:0 language=eng -metadata:s:a:1 language=spa -metadata:s:s language=eng .film.mkv
+    mv .film.mkv "$1"
 }
 
 # song makes songs that differ from all others.
 song() {
     for file; do
         mkdir -p "$(dirname "$file")"
-        ffmpeg -v error -f lavfi -i "sine=$((200 + ++made)):d=1" "$file"
+        ffmpeg -v error -f lavfi -i "sine=$((200 + ++made)):d=1" ".song.${file##*.}"
+        mv ".song.${file##*.}" "$file"
     done
 }
 made=0

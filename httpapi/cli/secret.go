@@ -23,7 +23,7 @@ type SecretRotateCmd struct {
 func (SecretRotateCmd) Help() string {
 	return `The mesh creates a new secret and gives it to every node. When all nodes use it, they
 stop accepting the old one. A removed node that still has the old secret then has
-no access. The mesh keeps running, and users notice nothing. Replace the
+no access. The mesh keeps running, but apps need new app passwords. Replace the
 secret after you remove a node, and whenever somebody may have seen it. For
 administrators.
 

@@ -80,7 +80,7 @@ func (c FoldersListCmd) Run(env *Env, s *session) error {
 func stateOf(f api.Source) string {
 	switch {
 	case !f.AwayAt.IsZero():
-		return "disconnected since " + formatTime(f.AwayAt) + ": " + f.Problem
+		return strings.TrimSuffix("disconnected since "+formatTime(f.AwayAt)+": "+f.Problem, ": ")
 	case f.ToRead > 0:
 		return fmt.Sprintf("scanning: %d of %s read", f.Read, fileCount(f.ToRead))
 	case f.Scanning, f.LookedAt.IsZero():
