@@ -11,6 +11,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
+	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
@@ -118,5 +119,18 @@ func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
 	if notes, want := note.Texts(plan.New(spectest.To("mkv", spec.Options{From: 1}), ffmpegtest.Probe(t, r, in)).Notes()),
 		"Subtitles that overlap the start or end of the selected range were left out."; !slices.Contains(notes, want) {
 		t.Errorf("notes %q, want %q in it", notes, want)
+	}
+}
+
+// FFmpeg 5.1 reads on while it waits for audio that ends there, and then repeats the last frame up to where it has got.
+func TestTrimWithAnotherFrameRateRepeatsNoFrameAtTheEnd(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r, in := ffmpegtest.Runner(t), numberedFilm(t, "progressive", "in.ts", 0)
+	p := Task{Params: ffmpeg.Params{Input: in, Output: in + ".mkv", Info: ffmpegtest.Probe(t, r, in), Threads: 1},
+		Request: spectest.To("mkv", spec.Options{FPS: 25, To: 3.92, Preset: "ultrafast"})}
+	convert(t, r, p)
+	if got := numbersIn(t, p.Output); len(got) != 98 || got[97] != 97 {
+		t.Errorf("got the pictures %v, want 0 to 97", got)
 	}
 }

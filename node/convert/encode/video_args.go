@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -32,8 +33,15 @@ func (a attempt) cameraDataArgs() []string {
 	return []string{ffmpeg.UserDataFlag, "1"}
 }
 
-// filterChain returns the filters of the video.
-func (a attempt) filterChain() string { return a.cut("trim") + a.plan.Video.Chain(a.part) }
+// filterChain returns the filters of the video. With another frame rate, the end is cut last: the filter for the rate repeats
+// the last frame until the time at which its input ends, and FFmpeg 5.1 tells it too late a time after a cut.
+func (a attempt) filterChain() string {
+	cut, chain := a.cut("trim"), a.plan.Video.Chain(a.part)
+	if a.plan.Video.FPS != 0 {
+		return strings.TrimSuffix(chain+","+cut, ",")
+	}
+	return cut + chain
+}
 
 // VideoArgs returns the arguments that select the video stream, filter it and encode it in software. pass is 1 or 2
 // in two-pass encoding, and otherwise 0.
