@@ -14,7 +14,7 @@ import (
 type SecretRotateCmd struct {
 	Remote
 	Without      []string `placeholder:"NODE" help:"Do not wait for this node. Can be repeated. If the node returns later, copy the new secret to it manually."`
-	EndSessions  bool     `xor:"sessions" help:"End all sessions and signed links that use the old secret. Everyone has to log in again."`
+	EndSessions  bool     `xor:"sessions" help:"End all sessions, app passwords and signed links that use the old secret. Everyone has to log in again."`
 	KeepSessions bool     `xor:"sessions" help:"Keep sessions for up to 7 days, even if a removed node knows the old secret and could log in as anybody until then."`
 	Wait         bool     `default:"true" negatable:"" help:"Show progress and wait until finished."`
 }
@@ -23,13 +23,13 @@ type SecretRotateCmd struct {
 func (SecretRotateCmd) Help() string {
 	return `The mesh creates a new secret and gives it to every node. When all nodes use it, they
 stop accepting the old one. A removed node that still has the old secret then has
-no access. The mesh keeps running, but apps need new app passwords. Replace the
-secret after you remove a node, and whenever somebody may have seen it. For
-administrators.
+no access. The mesh keeps running. Replace the secret after you remove a node, and
+whenever somebody may have seen it. For administrators.
 
-Users' sessions continue until they expire, within 7 days. If a removed node knows the
-old secret, it could log in as anybody until then. In that case the command asks you to
-choose --end-sessions or --keep-sessions. Public links continue to work in either case.
+Users' sessions and app passwords continue for up to 7 days. Then apps need new ones.
+If a removed node knows the old secret, it could log in as anybody until then. In that
+case the command asks you to choose --end-sessions or --keep-sessions. Public links
+continue to work in either case.
 
 If a node does not respond, the command names it and changes nothing. With --without
 the mesh does not wait for that node. If the node returns after the old secret has
