@@ -77,6 +77,8 @@ func TestAgesFailClosed(t *testing.T) {
 		{"an edit over an unknown rating", mild + "add " + own + " age_rating=Grim; edit " + episode + " age_rating=6", episode, "6", ""},
 		{"a rename leaves the file behind", mild + "add " + own + " age_rating=16; move " + episode + " " + renamed, renamed, "16", ""},
 		{"the file was left behind before", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add " + renamed, renamed, "16", ""},
+		{"only a soundtrack has its name", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01.mp3; add " + renamed,
+			renamed, "16", ""},
 		{"the file is deleted", mild + "add " + own + " age_rating=16; delete " + own, episode, "16", "is gone"},
 		{"the season in another folder", mild + "add Sea/Season+1/season.nfo age_rating=16; add Sea/Sea+S01E02.mkv", "Sea/Sea+S01E02.mkv", "16", ""},
 		{"the folder of the season is empty", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E02.mkv; add Sea/Season+1/season.nfo age_rating=16",

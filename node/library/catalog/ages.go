@@ -373,7 +373,7 @@ func (a *Ages) straysIn(m *state.Media) map[[2]int]age {
 	}
 	strays = map[[2]int]age{}
 	stems := map[string]bool{"tvshow": true, "season": true, "movie": true}
-	for video := range a.view.MediaIn(m.Owner, m.Folder) {
+	for video := range a.view.VideosLike(m.Owner, m.Folder, "") {
 		stems[stemOf(state.Caseless(video.FileName()))] = true
 	}
 	for f := range a.view.SidecarsIn(m.Owner, m.Folder) {
