@@ -24,13 +24,6 @@ const (
 	// counts milliseconds.
 	MovieScaleFlag = "-movie_timescale"
 
-	// QueueSizeFlag is the option that sets how many packets a separate thread reads ahead for each of
-	// several inputs. When packets are only copied, that thread costs as much as everything else.
-	QueueSizeFlag = "-thread_queue_size"
-
-	// NoQueue disables that thread.
-	NoQueue = "0"
-
 	// ShortenFilter begins the last bitstream filter of a list, which sets the duration of packets.
 	// FFmpeg cannot do that before 5.1.
 	ShortenFilter = "setts=duration="
@@ -114,8 +107,24 @@ func (d dialect) translate(args []string) []string {
 			args[i] = "-vsync"
 		case arg == InputTimeBase && d.useDemux && i > 0 && args[i-1] == TimeBaseFlag:
 			args[i] = "demux"
-		case arg == NoQueue && d.useDemux && i > 0 && args[i-1] == QueueSizeFlag: // these versions always have the thread
-			args[i] = "8"
+		}
+	}
+	if !d.useDemux { // later versions always have the threads, and use them safely
+		return withoutReaderThreads(args)
+	}
+	return args
+}
+
+// withoutReaderThreads disables the thread that reads ahead for each of several input files. Before FFmpeg 6, it frees
+// the parser at the end of the file while the main thread may be using it, which crashes. And when packets are only
+// copied, it costs as much as everything else.
+func withoutReaderThreads(args []string) []string {
+	if first := slices.Index(args, "-i"); !slices.Contains(args[first+1:], "-i") {
+		return args
+	}
+	for i := len(args) - 2; i >= 0; i-- {
+		if args[i] == "-i" && !strings.HasPrefix(args[i+1], "pipe:") {
+			args = slices.Insert(args, i, "-thread_queue_size", "0")
 		}
 	}
 	return args

@@ -10,11 +10,11 @@ import (
 )
 
 func TestVersionsGetTheirOwnArguments(t *testing.T) {
-	args := []string{"-map_chapters", "-1", FPSModeFlag, "vfr", TimeBaseFlag, InputTimeBase, QueueSizeFlag, NoQueue, "-t", "1"}
+	args := []string{"-map_chapters", "-1", FPSModeFlag, "vfr", TimeBaseFlag, InputTimeBase, "-t", "1"}
 	for said, want := range map[string]string{
-		"":                                   "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 demux -thread_queue_size 8 -t 1",
-		"Invalid time base: demux":           "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 -1 -thread_queue_size 0 -t 1",
-		"Unrecognized option 'fps_mode:v:0'": "-map_chapters -1 -vsync vfr -enc_time_base:v:0 -1 -thread_queue_size 0 -t 1",
+		"":                                   "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 demux -t 1",
+		"Invalid time base: demux":           "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 -1 -t 1",
+		"Unrecognized option 'fps_mode:v:0'": "-map_chapters -1 -vsync vfr -enc_time_base:v:0 -1 -t 1",
 	} {
 		program := mediatest.Write(t, "ffmpeg", []byte("#!/bin/sh\necho \""+said+"\" >&2\n"))
 		if err := os.Chmod(program, 0o700); err != nil {
@@ -27,6 +27,23 @@ func TestVersionsGetTheirOwnArguments(t *testing.T) {
 	}
 	if !slices.Contains(args, InputTimeBase) || !slices.Contains(args, FPSModeFlag) {
 		t.Error("the arguments were changed in place")
+	}
+}
+
+func TestVersionsThatCrashWithReaderThreadsGetNone(t *testing.T) {
+	const several = "-i file:a -f nut -i pipe:0 -i concat:file:b|file:c file:d"
+	for _, c := range []struct {
+		dialect    dialect
+		args, want string
+	}{
+		{dialect{}, several, "-thread_queue_size 0 -i file:a -f nut -i pipe:0 -thread_queue_size 0 -i concat:file:b|file:c file:d"},
+		{dialect{useVsync: true}, "-i file:a -i file:b file:c", "-thread_queue_size 0 -i file:a -thread_queue_size 0 -i file:b file:c"},
+		{dialect{}, "-i file:a file:b", "-i file:a file:b"},
+		{dialect{useDemux: true}, several, several},
+	} {
+		if got := strings.Join(c.dialect.translate(strings.Fields(c.args)), " "); got != c.want {
+			t.Errorf("%+v: got %s, want %s", c.dialect, got, c.want)
+		}
 	}
 }
 

@@ -145,11 +145,10 @@ func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
 	film, _ := a.Info.Video()
 	rest := nonVideoTarget(a)
 	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds)
-	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp",
-		"1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
+	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", "-seek_timestamp", "1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
 	args = append(args, partsGuardArgs...)
 	args = append(args, "-safe", "0", "-i", "file:"+list)
-	args = append(args, "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp", "1")
+	args = append(args, "-threads", "1", "-seek_timestamp", "1")
 	args = append(args, ffmpeg.OwnGuardArgs(rest.container, ffmpeg.DemuxerNames[media.MOV], "matroska,webm", string(tagsOnly))...)
 	args = append(args, "-i", "file:"+j.Rest, "-map", "0:v:0")
 	if rest.container != tagsOnly {

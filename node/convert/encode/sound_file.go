@@ -187,7 +187,7 @@ func appendSound(out *os.File, piece SoundFile, last *soundHeader) (*soundHeader
 // joinedInputs returns the inputs with the joined audio tracks. They follow all others.
 func joinedInputs(a attempt) (args []string) {
 	for _, index := range slices.Sorted(maps.Keys(a.joined)) {
-		args = append(args, "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp", "1", "-itsoffset", strconv.Itoa(-soundShift))
+		args = append(args, "-threads", "1", "-seek_timestamp", "1", "-itsoffset", strconv.Itoa(-soundShift))
 		args = append(args, ffmpeg.OwnGuardArgs(media.Matroska, ffmpeg.DemuxerNames[media.Matroska])...)
 		args = append(args, "-i", "file:"+a.joined[index].path)
 	}
