@@ -96,3 +96,21 @@ func TestMovedNodeIsMissedIfItDiesAgain(t *testing.T) {
 		})
 	}
 }
+
+// Memberlist drops an update that comes while it is being replaced, or while it refutes what others remember of the node.
+func TestMovedNodeRepeatsMetadataThatMemberlistHasDropped(t *testing.T) {
+	inHome(t, func(t *testing.T, h *home) {
+		nodes := h.up(2)
+		g := nodes[0].c.gossip
+		g.current.Load().replaced.Store(true)
+		nodes[0].c.SetBuilds(7)
+		<-time.After(2 * g.timing.Probe)
+		g.current.Load().replaced.Store(false)
+		poll.Within(t, healsWithin, "the other node has the new metadata", func() error {
+			if p, _ := nodes[1].c.gossip.table.get(g.id); p.meta.builds != 7 {
+				return fmt.Errorf("the builds are %d", p.meta.builds)
+			}
+			return nil
+		})
+	})
+}
