@@ -117,6 +117,17 @@ func TestAgesFailClosed(t *testing.T) {
 	}
 }
 
+func TestAgesAreNotLoweredByTheVideoOfAGuest(t *testing.T) {
+	const episode = "Sea/Season+1/Sea+S01E01+Storm.mkv"
+	f := newFixture(t)
+	f.play("add Sea/tvshow.nfo age_rating=PG; add Sea/Season+1/Sea+S01E01.nfo age_rating=16; add " + episode)
+	add := f.add("Sea/Season 1/Sea S01E01.mkv")
+	add.Guest = true
+	f.Must(t, add)
+	f.catchUp()
+	f.wantAge(episode, "16")
+}
+
 func TestAgesRiseForAllVersionsWithTheListedOne(t *testing.T) {
 	f := newFixture(t)
 	f.play("add Heat+(1995).mkv; add Heat+(1995)+-+720p.mkv; edit Heat+(1995)+-+720p.mkv age_rating=12")

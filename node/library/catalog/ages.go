@@ -364,7 +364,7 @@ func (a *Ages) ofStrayFiles(m *state.Media, s *Sidecars) age {
 	return found
 }
 
-// straysIn returns the ages in the .nfo files of a video's folder that are named like no video, by season and episode.
+// straysIn returns the ages in the .nfo files of a video's folder that are named like none of the owner's videos, by season and episode.
 func (a *Ages) straysIn(m *state.Media) map[[2]int]age {
 	in := state.FolderID(m.Owner) + m.Folder
 	strays, ok := a.strays[in]
@@ -374,7 +374,9 @@ func (a *Ages) straysIn(m *state.Media) map[[2]int]age {
 	strays = map[[2]int]age{}
 	stems := map[string]bool{"tvshow": true, "season": true, "movie": true}
 	for video := range a.view.VideosLike(m.Owner, m.Folder, "") {
-		stems[stemOf(state.Caseless(video.FileName()))] = true
+		if !video.Guest {
+			stems[stemOf(state.Caseless(video.FileName()))] = true
+		}
 	}
 	for f := range a.view.SidecarsIn(m.Owner, m.Folder) {
 		if !IsNFO(f.FileName()) || f.Guest || stems[stemOf(state.Caseless(f.FileName()))] {
