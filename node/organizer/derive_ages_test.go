@@ -77,8 +77,10 @@ func TestAgesFailClosed(t *testing.T) {
 		{"an edit over an unknown rating", mild + "add " + own + " age_rating=Grim; edit " + episode + " age_rating=6", episode, "6", ""},
 		{"a rename leaves the file behind", mild + "add " + own + " age_rating=16; move " + episode + " " + renamed, renamed, "16", ""},
 		{"the file was left behind before", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add " + renamed, renamed, "16", ""},
-		{"only a soundtrack has its name", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01.mp3; add " + renamed,
-			renamed, "16", ""},
+		{
+			"only a soundtrack has its name",
+			"add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01.mp3; add " + renamed, renamed, "16", "",
+		},
 		{"the file is deleted", mild + "add " + own + " age_rating=16; delete " + own, episode, "16", "is gone"},
 		{"the season in another folder", mild + "add Sea/Season+1/season.nfo age_rating=16; add Sea/Sea+S01E02.mkv", "Sea/Sea+S01E02.mkv", "16", ""},
 		{"the folder of the season is empty", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E02.mkv; add Sea/Season+1/season.nfo age_rating=16",
@@ -117,15 +119,25 @@ func TestAgesFailClosed(t *testing.T) {
 	}
 }
 
-func TestAgesAreNotLoweredByTheVideoOfAGuest(t *testing.T) {
-	const episode = "Sea/Season+1/Sea+S01E01+Storm.mkv"
-	f := newFixture(t)
-	f.play("add Sea/tvshow.nfo age_rating=PG; add Sea/Season+1/Sea+S01E01.nfo age_rating=16; add " + episode)
-	add := f.add("Sea/Season 1/Sea S01E01.mkv")
-	add.Guest = true
-	f.Must(t, add)
-	f.catchUp()
-	f.wantAge(episode, "16")
+func TestAgesIgnoreTheFilesOfGuests(t *testing.T) {
+	const (
+		mild, storm = "add Sea/tvshow.nfo age_rating=6; ", "Sea/Sea+S01E01+Storm.mkv"
+		stray       = mild + "add Sea/Sea+S01E01.nfo age_rating=16; add " + storm + "; "
+		film, arc   = "Heat/Heat.mkv", "Sea/Arc/Sea+S01E01.mkv"
+	)
+	for _, c := range []struct{ name, steps, file, want string }{
+		{"a video has the name of an .nfo file", stray + "guest Sea/Sea+S01E01.mkv", storm, "16"},
+		{"a song beside a film", "add Heat/Heat.nfo age_rating=6; add " + film + "; guest Heat/a.mp3; add Heat/movie.nfo age_rating=16", film, "16"},
+		{"another series", "add Sea/tvshow.nfo age_rating=16; guest Sea/Arc/tvshow.nfo; add Sea/Arc/Sea+S01E01.nfo age_rating=6; add " + arc, arc, "16"},
+		{"another number", stray + "guest Sea/Sea+S01E01+Storm.nfo season_number=1 episode_sort=5", storm, "16"},
+		{"a video is called an episode", mild + "add Sea/Party.mkv; guest Sea/Party.nfo show=Sea season_number=1 episode_sort=5", "Sea/Party.mkv", "none"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			f.play(c.steps)
+			f.wantAge(c.file, c.want)
+		})
+	}
 }
 
 func TestAgesRiseForAllVersionsWithTheListedOne(t *testing.T) {

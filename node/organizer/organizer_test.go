@@ -279,6 +279,10 @@ func (f *fixture) command(words []string) state.Command {
 	switch verb, where := words[0], words[1]; verb {
 	case "add":
 		return f.add(where, words[2:]...)
+	case "guest":
+		add := f.add(where, words[2:]...)
+		add.Guest = true
+		return add
 	case "overwrite": // with content that is not what the extension says
 		add := f.add(words[2])
 		add.Place = where

@@ -82,12 +82,15 @@ func (s *Sidecars) Assign(of, role string) iter.Seq[*state.Media] {
 // Description returns the best .nfo file that is a description and not release notes, or nil.
 func (s *Sidecars) Description(of string) *state.Media {
 	for f := range s.Assign(of, NFO) {
-		if isDescription(f) {
+		if isDescription(f) && s.heeds(f) {
 			return f
 		}
 	}
 	return nil
 }
+
+// heeds reports whether another file may affect the item. That of a guest must not change what the owner's are taken for.
+func (s *Sidecars) heeds(other *state.Media) bool { return !other.Guest || s.item.Guest }
 
 // IsNFO reports whether a file has the name of an .nfo file.
 func IsNFO(name string) bool { return strings.EqualFold(path.Ext(name), ".nfo") }
@@ -354,7 +357,7 @@ func (s *Sidecars) ownsFolder() bool {
 func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 	looked := 0
 	for m := range s.view.Neighbours(s.item, in) {
-		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
+		if !s.heeds(m) || m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
 			continue
 		}
 		own := title()
@@ -491,7 +494,7 @@ func (s *Sidecars) isInSeriesFolder(f, above state.Folder) bool {
 
 func (s *Sidecars) hasSeriesNFO(in state.FolderID) bool {
 	for f := range s.open(in).named([]string{"tvshow"}) {
-		if IsNFO(f.FileName()) {
+		if IsNFO(f.FileName()) && s.heeds(f) {
 			return true
 		}
 	}
