@@ -56,7 +56,9 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	leave := sync.OnceFunc(func() { f.company.Release(1) })
 	defer leave() // only when its storage is free again
 	job, err := f.attempt(ctx)
-	failed := func() bool { return job.Status == api.Failed && !job.Canceled && (f.local == nil || !lacksSpace(job)) }
+	failed := func() bool { // so that its segments or another attempt may help
+		return job.Status == api.Failed && !job.Canceled && (f.local == nil || !lacksSpace(job)) && !errors.Is(err, errSourceChanged)
+	}
 	switch {
 	case failed() && f.reused && job.SegmentsDone > 0 && !f.input.Served:
 		if f.local == nil && f.restoreInput(ctx) {

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -24,6 +25,7 @@ import (
 	"malla/node"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest"
+	"malla/node/nodetest/poll"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
@@ -575,6 +577,27 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLargeFilmThatChangesKeepsNoSegmentsOfAFailedJob(t *testing.T) {
+	suite.Long(t)
+	tools := ffmpegtest.FastSegments(t, "ultrafast", `[[ $* != *"-ss "* ]] || { echo "No space left on device" >&2; exit 1; }`)
+	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
+		r.writeScene("a.mkv", filmSeconds)
+		other := *r.shell
+		other.env.HTTP = &http.Client{Transport: r.network}
+		r.before("GET /jobs/", func() {
+			poll.Until(t, "the job fails with a finished segment", func() error {
+				if out := other.ok("jobs", "--json"); !strings.Contains(out, `"status":"failed"`) || !strings.Contains(out, `"segments_done":1`) {
+					return errors.New(out)
+				}
+				return nil
+			})
+			lays(t, r.at("a.mkv"), []byte("changed"))
+		})
+		r.fails(exitFailed, "changed during the conversion", append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, splitFilm...)...)
+		r.wantEmptyMesh()
+	}, func(_ int, cfg *node.Config) { cfg.FFmpeg = tools })
 }
 
 func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
