@@ -129,6 +129,10 @@ func TestAgesIgnoreTheFilesOfGuests(t *testing.T) {
 		{"a video has the name of an .nfo file", stray + "guest Sea/Sea+S01E01.mkv", storm, "16"},
 		{"a song beside a film", "add Heat/Heat.nfo age_rating=6; add " + film + "; guest Heat/a.mp3; add Heat/movie.nfo age_rating=16", film, "16"},
 		{"another series", "add Sea/tvshow.nfo age_rating=16; guest Sea/Arc/tvshow.nfo; add Sea/Arc/Sea+S01E01.nfo age_rating=6; add " + arc, arc, "16"},
+		{
+			"another film", "add H/Heat+(1995).nfo age_rating=6; add H/Heat+(1995).mkv; guest H/index.nfo date=1950; add H/movie.nfo age_rating=16; " +
+				"delete H/movie.nfo", "H/Heat+(1995).mkv", "16",
+		},
 		{"another number", stray + "guest Sea/Sea+S01E01+Storm.nfo season_number=1 episode_sort=5", storm, "16"},
 		{"a video is called an episode", mild + "add Sea/Party.mkv; guest Sea/Party.nfo show=Sea season_number=1 episode_sort=5", "Sea/Party.mkv", "none"},
 	} {

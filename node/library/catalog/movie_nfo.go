@@ -21,7 +21,7 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 	for _, in := range s.filmFolders() {
 		for nfo := range s.open(in.ID).named(state.FolderNFONames(in.Name)) {
 			isOwn := slices.Contains(s.stems(), stemOf(state.Caseless(nfo.FileName())))
-			if isOwn || !IsNFO(nfo.FileName()) {
+			if isOwn || !IsNFO(nfo.FileName()) || !s.heeds(nfo) {
 				continue
 			}
 			if nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO { // it may be empty while it is being saved
