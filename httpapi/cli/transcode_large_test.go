@@ -580,7 +580,7 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 }
 
 func TestLargeFilmThatChangesKeepsNoSegmentsOfAFailedJob(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	tools := ffmpegtest.FastSegments(t, "ultrafast", `[[ $* != *"-ss "* ]] || { echo "No space left on device" >&2; exit 1; }`)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 		r.writeScene("a.mkv", filmSeconds)
