@@ -196,13 +196,15 @@ func (f *transcodeFile) replaceServed(ctx context.Context) error {
 }
 
 // checkSource returns an error if the source is not what the mesh got. One that was only removed, as
-// with a memory card, is no reason to waste the encode.
+// with a memory card, or that cannot be read any more, is no reason to waste the encode.
 func (f *transcodeFile) checkSource(ctx context.Context) error {
 	now, _ := statFile(f.from)
 	if now == (digest{}) || f.local != nil && (now == f.source || f.hasOnlyNewLinks(ctx, now)) {
 		return nil
 	}
-	if !f.source.describes(ctx, f.from) {
+	if same, err := f.source.compare(ctx, f.from); err != nil {
+		return ctx.Err()
+	} else if !same {
 		return cmp.Or(ctx.Err(), errSourceChanged)
 	}
 	f.source.Written, f.source.Changed = now.Written, now.Changed

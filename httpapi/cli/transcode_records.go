@@ -113,19 +113,25 @@ func (r *transcodeRecords) duplicates(ctx context.Context, path string, sources 
 // describes reports whether a file still has the content of d. It reads the file only if its times
 // have changed.
 func (d digest) describes(ctx context.Context, path string) bool {
+	same, _ := d.compare(ctx, path)
+	return same
+}
+
+// compare is like [digest.describes], but returns an error if it has to read the file and cannot.
+func (d digest) compare(ctx context.Context, path string) (same bool, err error) {
 	now, _ := statFile(path)
 	if d.SHA256 == "" && d.Samples == "" || now.Size != d.Size {
-		return false
+		return false, nil
 	}
 	if now.Written == d.Written && (d.Changed == 0 || now.Changed == d.Changed) {
-		return true
+		return true, nil
 	}
 	if d.SHA256 == "" { // samples can only tell a new owner, name or mount from an edit of the tags
 		sum, err := sampleFile(path, d.Size)
-		return err == nil && sum == d.Samples && now.Written == d.Written
+		return err == nil && sum == d.Samples && now.Written == d.Written, err
 	}
 	sum, err := hashFile(ctx, path)
-	return err == nil && sum == d.SHA256
+	return err == nil && sum == d.SHA256, err
 }
 
 // mostHashed is the size in bytes above which a file is not read only for its record.

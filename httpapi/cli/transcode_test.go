@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -298,6 +299,23 @@ func TestTranscodeNoticesAChangedSource(t *testing.T) {
 			r.wantEmptyMesh()
 		}
 	})
+}
+
+func TestTranscodeTakesAnUnreadableSourceForARemovedOne(t *testing.T) {
+	from := filepath.Join(t.TempDir(), "a.wav")
+	if err := os.Mkdir(from, 0o700); err != nil { // which not even root can read
+		t.Fatal(err)
+	}
+	now, _ := statFile(from)
+	sent := digest{Size: now.Size, Written: now.Written - 1, SHA256: digestOf("sent")}
+	f := &transcodeFile{transcoder: &transcoder{}, transcodePair: transcodePair{from: from}, source: sent}
+	if err := f.checkSource(t.Context()); err != nil || f.source != sent {
+		t.Errorf("got %v and the source %+v, want no error and %+v, so that the next run compares it", err, f.source, sent)
+	}
+	f.source.Size++
+	if err := f.checkSource(t.Context()); !errors.Is(err, errSourceChanged) {
+		t.Errorf("got %v for another size, want %v", err, errSourceChanged)
+	}
 }
 
 func TestTranscodeResumes(t *testing.T) {
