@@ -144,6 +144,26 @@ func TestAgesIgnoreTheFilesOfGuests(t *testing.T) {
 	}
 }
 
+func TestAgesIgnoreTheFoldersOfGuests(t *testing.T) {
+	for _, c := range []struct{ name, steps, in, file, want string }{
+		{"a film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv", "Heat/", "Heat/Heat.mkv", "16"},
+		{"a part", "add Heat/CD1/a.nfo age_rating=6; add Heat/CD1/a.mkv", "Heat/", "Heat/CD1/a.mkv", "16"},
+		{"no folder", "add Heat.nfo age_rating=6; add Heat.mkv", "", "Heat.mkv", "16"},
+		{"no rating of its own", "add Heat/Heat.mkv", "Heat/", "Heat/Heat.mkv", "none"},
+		{"another film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv; add Heat/Up.mkv", "Heat/", "Heat/Heat.mkv", "6"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			var songs []string
+			for artist := range 70 {
+				songs = append(songs, fmt.Sprintf("guest %sA%d/a.mp3", c.in, artist))
+			}
+			f.play(c.steps + "; " + strings.Join(songs, " & ") + "; add " + c.in + "movie.nfo age_rating=16")
+			f.wantAge(c.file, c.want)
+		})
+	}
+}
+
 func TestAgesRiseForAllVersionsWithTheListedOne(t *testing.T) {
 	f := newFixture(t)
 	f.play("add Heat+(1995).mkv; add Heat+(1995)+-+720p.mkv; edit Heat+(1995)+-+720p.mkv age_rating=12")

@@ -162,8 +162,10 @@ func (a *affected) film(owner state.UserID, folder state.FolderID) {
 		a.add(m)
 	}
 	a.formerly(owner, folder, "")
-	for _, part := range a.parts(owner, folder) {
-		a.film(owner, part)
+	for f := range a.view.FoldersIn(owner, folder) { // all of them: see ageAmongFolders
+		if IsPart(f.Name) {
+			a.film(owner, f.ID)
+		}
 	}
 }
 

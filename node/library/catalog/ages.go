@@ -279,7 +279,7 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 		season, shared = slices.Collect(s.Assign(OfSeason, NFO)), slices.Collect(s.Assign(OfSeries, NFO))
 		v.floor = a.ofStrayFiles(m, s)
 	}
-	v.age, v.floor = v.level(&v.rated.Own, own), v.floor.or(s.ageInLateFiles())
+	v.age, v.floor = v.level(&v.rated.Own, own), v.floor.or(s.ageInLateFiles()).or(s.ageAmongFolders())
 	inherited := v.level(&v.rated.Season, season)
 	w, overrides := a.ownersRating(m)
 	crowded, doubtful := s.doubtsMovieNFO(v.rated.Crowded)

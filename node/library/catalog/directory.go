@@ -74,6 +74,22 @@ func (s *Sidecars) subfolders(in state.FolderID) (all []*state.Folder, ok bool) 
 	return *d.below, true
 }
 
+// ageAmongFolders returns the strictest age in the .nfo files that would describe a film if its folder had no subfolders.
+// Guests can add those, and must not make a rating milder that way.
+func (s *Sidecars) ageAmongFolders() age {
+	found, all := age{years: noAge}, *s
+	if s.owns == nil || *s.owns { // no file depends on that
+		return found
+	}
+	all.among, all.owns = true, nil
+	for f := range all.Assign("", NFO) {
+		if !f.Guest {
+			found = found.or(ageInFile(f))
+		}
+	}
+	return found
+}
+
 func (d *directory) isEmpty() bool {
 	d.list()
 	return len(d.files) == 0

@@ -40,6 +40,7 @@ type Sidecars struct {
 	parsed naming.Title // what the path alone says; only describe sets it
 	opened []*directory
 	late   bool // see isTooLate
+	among  bool // see ageAmongFolders
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool
 	isSuccessor  bool // it owns the folder only because another film is missing, whose pictures those may be
@@ -374,7 +375,7 @@ func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 		}
 	}
 	below, ok := s.subfolders(in)
-	return ok && !slices.ContainsFunc(below, func(f *state.Folder) bool {
+	return (ok || s.among) && !slices.ContainsFunc(below, func(f *state.Folder) bool {
 		return IsPart(f.Name) && len(filmFolders(s.view, f.ID)) > 1 && !s.hasOnly(title, f.ID)
 	})
 }
