@@ -38,6 +38,8 @@ type transcodeFile struct {
 	early     headStart
 	rejoins   int // how often the segments may still be joined again
 
+	unreadable digest // size and times of the source when reading it failed, which is not tried again
+
 	outdated  bool // see [transcodeFile.isOutdated]
 	fullAudio bool // see [transcodeFile.hasFullAudio]
 }
@@ -199,10 +201,11 @@ func (f *transcodeFile) replaceServed(ctx context.Context) error {
 // with a memory card, or that cannot be read any more, is no reason to waste the encode.
 func (f *transcodeFile) checkSource(ctx context.Context) error {
 	now, _ := statFile(f.from)
-	if now == (digest{}) || f.local != nil && (now == f.source || f.hasOnlyNewLinks(ctx, now)) {
+	if now == (digest{}) || now == f.unreadable || f.local != nil && (now == f.source || f.hasOnlyNewLinks(ctx, now)) {
 		return nil
 	}
 	if same, err := f.source.compare(ctx, f.from); err != nil {
+		f.unreadable = now
 		return ctx.Err()
 	} else if !same {
 		return cmp.Or(ctx.Err(), errSourceChanged)

@@ -312,7 +312,11 @@ func TestTranscodeTakesAnUnreadableSourceForARemovedOne(t *testing.T) {
 	if err := f.checkSource(t.Context()); err != nil || f.source != sent {
 		t.Errorf("got %v and the source %+v, want no error and %+v, so that the next run compares it", err, f.source, sent)
 	}
-	f.source.Size++
+	if f.unreadable != now {
+		t.Errorf("got %+v as unreadable, want %+v, so that a failing disk is left alone", f.unreadable, now)
+	}
+	lays(t, from+".new", []byte("changed"))
+	f.from += ".new"
 	if err := f.checkSource(t.Context()); !errors.Is(err, errSourceChanged) {
 		t.Errorf("got %v for another size, want %v", err, errSourceChanged)
 	}
