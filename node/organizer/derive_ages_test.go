@@ -2,6 +2,7 @@ package organizer
 
 import (
 	"fmt"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -145,20 +146,23 @@ func TestAgesIgnoreTheFilesOfGuests(t *testing.T) {
 }
 
 func TestAgesIgnoreTheFoldersOfGuests(t *testing.T) {
-	for _, c := range []struct{ name, steps, in, file, want string }{
-		{"a film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv", "Heat/", "Heat/Heat.mkv", "16"},
-		{"a part", "add Heat/CD1/a.nfo age_rating=6; add Heat/CD1/a.mkv", "Heat/", "Heat/CD1/a.mkv", "16"},
-		{"no folder", "add Heat.nfo age_rating=6; add Heat.mkv", "", "Heat.mkv", "16"},
-		{"no rating of its own", "add Heat/Heat.mkv", "Heat/", "Heat/Heat.mkv", "none"},
-		{"another film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv; add Heat/Up.mkv", "Heat/", "Heat/Heat.mkv", "6"},
+	for _, c := range []struct{ name, steps, nfo, file, want string }{
+		{"a film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv", "Heat/movie.nfo", "Heat/Heat.mkv", "16"},
+		{"a part", "add Heat/CD1/a.nfo age_rating=6; add Heat/CD1/a.mkv", "Heat/movie.nfo", "Heat/CD1/a.mkv", "16"},
+		{"the name of a part", "add Heat/CD1/a.nfo age_rating=6; add Heat/CD1/a.mkv", "Heat/a.nfo", "Heat/CD1/a.mkv", "16"},
+		{"a conversion", "add H/a.nfo age_rating=6; add H/a.mkv; convert-away H/a.mkv Out/b.mkv; delete H/a.mkv", "H/movie.nfo", "Out/b.mkv", "16"},
+		{"no folder", "add Heat.nfo age_rating=6; add Heat.mkv", "movie.nfo", "Heat.mkv", "16"},
+		{"no rating of its own", "add Heat/Heat.mkv", "Heat/movie.nfo", "Heat/Heat.mkv", "none"},
+		{"another film", "add Heat/Heat.nfo age_rating=6; add Heat/Heat.mkv; add Heat/Up.mkv", "Heat/movie.nfo", "Heat/Heat.mkv", "6"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := newFixture(t)
+			in, _ := path.Split(c.nfo)
 			var songs []string
 			for artist := range 70 {
-				songs = append(songs, fmt.Sprintf("guest %sA%d/a.mp3", c.in, artist))
+				songs = append(songs, fmt.Sprintf("guest %sA%d/a.mp3", in, artist))
 			}
-			f.play(c.steps + "; " + strings.Join(songs, " & ") + "; add " + c.in + "movie.nfo age_rating=16")
+			f.play(c.steps + "; " + strings.Join(songs, " & ") + "; add " + c.nfo + " age_rating=16")
 			f.wantAge(c.file, c.want)
 		})
 	}

@@ -63,7 +63,7 @@ type affected struct {
 	done  map[visit]bool
 }
 
-// A visit is a folder whose items were added down to some level, or whose neighbours were, at level -1.
+// A visit is a folder whose items were added down to some level, or whose neighbours (level -1) or parts (-2) were.
 type visit struct {
 	owner  state.UserID
 	folder state.FolderID
@@ -153,7 +153,7 @@ func (a *affected) hasSharedNFO(owner state.UserID, f state.Folder) bool {
 			return true
 		}
 	}
-	return len(a.parts(owner, f.ID)) > 0
+	return a.hasParts(owner, f.ID)
 }
 
 // film adds the videos in the folder of a film and in its parts.
@@ -162,25 +162,33 @@ func (a *affected) film(owner state.UserID, folder state.FolderID) {
 		a.add(m)
 	}
 	a.formerly(owner, folder, "")
-	for f := range a.view.FoldersIn(owner, folder) { // all of them: see ageAmongFolders
+	a.inParts(owner, folder)
+}
+
+// inParts adds the videos in the subfolders that may be parts of a film, such as CD1. It looks at all: see ageAmongFolders.
+func (a *affected) inParts(owner state.UserID, folder state.FolderID) {
+	if !a.first(visit{owner, folder, -2}) {
+		return
+	}
+	for f := range a.view.FoldersIn(owner, folder) {
 		if IsPart(f.Name) {
 			a.film(owner, f.ID)
 		}
 	}
 }
 
-// parts returns the subfolders that may be parts of a film, such as CD1.
-func (a *affected) parts(owner state.UserID, folder state.FolderID) (all []state.FolderID) {
+// hasParts reports whether one of the first subfolders may be a part of a film.
+func (a *affected) hasParts(owner state.UserID, folder state.FolderID) bool {
 	looked := 0
 	for f := range a.view.FoldersIn(owner, folder) {
 		if looked++; looked > 2*maxSubfolders || folder == state.Root {
 			break
 		}
 		if IsPart(f.Name) {
-			all = append(all, f.ID)
+			return true
 		}
 	}
-	return all
+	return false
 }
 
 // sidecar adds the videos that an .nfo file with this name may describe.
@@ -208,9 +216,7 @@ func (a *affected) sidecar(owner state.UserID, folder state.FolderID, name strin
 		a.add(m)
 	}
 	a.formerly(owner, folder, stem)
-	for _, part := range a.parts(owner, folder) {
-		a.film(owner, part)
-	}
+	a.inParts(owner, folder)
 }
 
 // maxCopies is the number of items with the same content that are compared.

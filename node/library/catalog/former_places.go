@@ -35,6 +35,7 @@ func (s *Sidecars) ageInLateFiles() age {
 	if all.late = true; s.item.Former == nil {
 		return found
 	}
+	all.among, all.owns = true, nil
 	for f := range all.Assign("", NFO) {
 		if s.item.Predates(f) && !f.Guest {
 			found = found.or(ageInFile(f))
