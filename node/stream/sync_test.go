@@ -42,6 +42,23 @@ func TestSyncOfABroadcast(t *testing.T) {
 	c.song(t, transcode.MP3Frames)
 }
 
+// TestSyncOfAVI uses a low frame rate, at which video that is one frame late stands out.
+func TestSyncOfAVI(t *testing.T) {
+	suite.Slow(t)
+	for _, container := range []string{"mkv", "ts"} {
+		t.Run(container, func(t *testing.T) {
+			suite.LongExcept(t, "mkv")
+			t.Parallel()
+			s := scene{seconds: 3, layout: "stereo", rate: 48000, size: "64x48", fps: 12}
+			c := newSyncCase(t, recording{container: container, codec: "ac3", scenes: []scene{s, s}})
+			for _, options := range []string{`{}`, `{"sample_rate":16000}`, `{"audio_codec":"ac3"}`, `{"from":1,"to":5.5}`} {
+				c.convert(t, "avi", options)
+			}
+			c.split(t, "avi")
+		})
+	}
+}
+
 // TestSyncOfRandomRecordings converts and streams recordings with gaps, overlaps, offsets, format
 // changes and extra tracks in every way.
 func TestSyncOfRandomRecordings(t *testing.T) {
@@ -173,10 +190,15 @@ func (c syncCase) checkOutput(t *testing.T, p encode.Task, report encode.Report)
 	for track := range len(c.info.Streams) - 1 {
 		start, heard := beepsIn(t, p.Output, track)
 		coincide(t, fmt.Sprint("beeps of track ", track), shifted(heard, start), seen)
-		if !report.Copied.Sound && start > maxSkew {
+		if !isCopied(report, track) && start > maxSkew {
 			t.Errorf("track %d starts at %.3f s, want silence until then", track, start)
 		}
 	}
+}
+
+// isCopied reports whether an audio track was copied. It then starts as late as in the source.
+func isCopied(report encode.Report, track int) bool {
+	return report.Copied.Sound || slices.Contains(note.Texts(report.Notes), fmt.Sprintf("Audio track %d was copied without encoding.", track+1))
 }
 
 // stream plays each quality and audio track over HLS. The viewer seeks once.

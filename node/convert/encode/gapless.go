@@ -22,6 +22,22 @@ func (a attempt) gaplessFilter() (filter string) {
 	return filter
 }
 
+// aviDelayFilter returns the filter that drops as many samples as the encoder puts before the first. AVI cannot mark
+// those, so the audio would be late by their time, and FFmpeg would delay the video by whole frames.
+func (a attempt) aviDelayFilter(sound media.Stream) string {
+	delay := map[string]float64{spec.LAME.Encoder: 1105, spec.AC3.Encoder: 256}[a.plan.Audio.Codec.Encoder]
+	rate := min(a.plan.Audio.SampleRateOf(sound), 48_000) // the most that they support
+	if a.plan.Format.Container != media.AVI || delay == 0 || rate == 0 {
+		return ""
+	}
+	const rounding = 0.001 // seconds
+	start := delay/float64(rate) + rounding
+	if a.Info.Container.IsMPEG() { // see skipFilter
+		start += a.plan.From
+	}
+	return "atrim=start=" + ffmpeg.Number(ffmpeg.Micro(start)) + ","
+}
+
 // outputGapless corrects the gapless information that FFmpeg wrote.
 func (a attempt) outputGapless(written media.Gapless, copied spec.Copying) media.Gapless {
 	// FFmpeg forgets the padding in the last but one frame of an MP3, which is less than this.

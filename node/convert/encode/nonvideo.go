@@ -138,6 +138,9 @@ var cameraFlags = []string{"-movflags", "+use_metadata_tags"}
 // muxArgs returns args plus the muxer options that keep copied audio and camera metadata.
 func muxArgs(args []string, into media.Container, a attempt) []string {
 	args = slices.Concat(args, audioCopyArgs(a.tracks, into))
+	if into == media.AVI && !a.tracks.Copied().Film { // or audio that begins just before zero would delay the video by a whole frame
+		args = append(args, "-avoid_negative_ts", "disabled")
+	}
 	if into == media.MOV && a.plan.KeepsCamera(a.tracks) {
 		return slices.Concat(args, cameraFlags)
 	}
