@@ -59,6 +59,28 @@ func TestSyncOfAVI(t *testing.T) {
 	}
 }
 
+func TestSyncOfAVIWithLittleAudio(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	for _, sound := range []string{"'if(between(t,1,1.2),0.5*sin(6283*t))':s=4000:d=2", "0:s=48000:d=0.02"} {
+		c := syncCase{runner: ffmpegtest.Runner(t)}
+		c.path = ffmpegMakes(t, "clip.mkv", "-f", "lavfi", "-i", "color=size=64x48:d=2", "-f", "lavfi", "-i", "aevalsrc="+sound, "-c:a", "pcm_s16le")
+		var err error
+		c.info, err = c.runner.Probe(t.Context(), c.path)
+		succeeds(t, err)
+		p := c.params(t, "avi", `{}`)
+		_, err = encode.New(c.runner).Convert(t.Context(), p, nil)
+		succeeds(t, err)
+		if len(contents(t, ffmpegMakes(t, "audio.mp3", "-i", p.Output, "-vn", "-c", "copy", "-write_xing", "0", "-id3v2_version", "0"))) == 0 {
+			t.Errorf("%s: got an empty audio track, want some samples", sound)
+			continue
+		}
+		_, want := beepsIn(t, c.path, 0)
+		_, got := beepsIn(t, p.Output, 0)
+		coincide(t, "beeps of "+sound, got, want)
+	}
+}
+
 // TestSyncOfRandomRecordings converts and streams recordings with gaps, overlaps, offsets, format
 // changes and extra tracks in every way.
 func TestSyncOfRandomRecordings(t *testing.T) {

@@ -98,7 +98,7 @@ func audioFilter(a attempt, sound media.Stream) string {
 	if layouts := a.plan.Audio.Layouts(sound); layouts != "" {
 		filter += "aformat=channel_layouts=" + layouts + ","
 	}
-	filter += a.gaplessFilter() + a.aviDelayFilter(sound) + a.cut("atrim")
+	filter += a.gaplessFilter() + a.cut("atrim") + a.aviDelayFilter(sound)
 	if heard, ok := a.measured[soundKey(sound)]; ok {
 		filter += heard.filter(a.plan.Audio.Loudness, sound.SampleRate) + ","
 	}

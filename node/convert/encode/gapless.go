@@ -22,20 +22,26 @@ func (a attempt) gaplessFilter() (filter string) {
 	return filter
 }
 
-// aviDelayFilter returns the filter that drops as many samples as the encoder puts before the first. AVI cannot mark
+// aviDelayFilter returns the filters that drop as many samples as the encoder puts before the first. AVI cannot mark
 // those, so the audio would be late by their time, and FFmpeg would delay the video by whole frames.
 func (a attempt) aviDelayFilter(sound media.Stream) string {
-	delay := map[string]float64{spec.LAME.Encoder: 1105, spec.AC3.Encoder: 256}[a.plan.Audio.Codec.Encoder]
-	rate := min(a.plan.Audio.SampleRateOf(sound), 48_000) // the most that they support
-	if a.plan.Format.Container != media.AVI || delay == 0 || rate == 0 {
+	encoder, delays := encoderDelays[a.plan.Audio.Codec.Encoder]
+	if a.plan.Format.Container != media.AVI || !delays {
 		return ""
 	}
-	const rounding = 0.001 // seconds
-	start := delay/float64(rate) + rounding
+	const rounding, leastKept = 0.001, 0.01 // seconds; an empty track would be invalid
+	rate := min(max(a.plan.Audio.SampleRateOf(sound), encoder.minRate), encoder.maxRate)
+	start := float64(encoder.samples)/float64(rate) + rounding
 	if a.Info.Container.IsMPEG() { // see skipFilter
 		start += a.plan.From
 	}
-	return "atrim=start=" + ffmpeg.Number(ffmpeg.Micro(start)) + ","
+	return "apad=whole_dur=" + ffmpeg.Number(ffmpeg.Micro(start+leastKept)) + ",atrim=start=" + ffmpeg.Number(ffmpeg.Micro(start)) + ","
+}
+
+// encoderDelays has the samples that the audio encoders of AVI put before the first, and the sample rates that they support.
+var encoderDelays = map[string]struct{ samples, minRate, maxRate int }{
+	spec.LAME.Encoder: {1105, 8000, 48_000},
+	spec.AC3.Encoder:  {256, 32_000, 48_000},
 }
 
 // outputGapless corrects the gapless information that FFmpeg wrote.
