@@ -286,13 +286,15 @@ func (o Option) rangeText() string {
 	return ffmpeg.Number(o.Min) + ".." + ffmpeg.Number(o.Max)
 }
 
-var decimal = regexp.MustCompile(`^-?[0-9]{1,9}(\.[0-9]{1,9})?$`)
+var decimal = regexp.MustCompile(`^-?[0-9]{1,9}(\.[0-9]{1,30})?$`)
 
+// ParseNumber reads a decimal number, and rounds it to nine decimals. Numbers that a script computed, such as 0.1+0.2, have more.
 func ParseNumber(s string) (float64, bool) {
 	if !decimal.MatchString(s) {
 		return 0, false
 	}
-	n, err := strconv.ParseFloat(s, 64)
+	n, _ := strconv.ParseFloat(s, 64)
+	n, err := strconv.ParseFloat(strconv.FormatFloat(n, 'f', 9, 64), 64)
 	return n, err == nil
 }
 
@@ -310,7 +312,7 @@ func parseBitrate(s string) (float64, bool) {
 	return n, ok && n == math.Trunc(n)
 }
 
-var clock = regexp.MustCompile(`^(?:([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{1,2}(?:\.[0-9]{1,6})?)$`)
+var clock = regexp.MustCompile(`^(?:([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{1,2}(?:\.[0-9]{1,30})?)$`)
 
 // parseTime reads seconds, M:SS and H:MM:SS, each with decimals, to a
 // microsecond.

@@ -3,6 +3,7 @@ package spec_test
 import (
 	"encoding/json"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -185,4 +186,22 @@ func FuzzParseOptions(f *testing.F) {
 			t.Fatalf("%s %s parses but has no recipe: %v", format, raw, err)
 		}
 	})
+}
+
+func TestOptionsTakeNumbersThatAScriptComputed(t *testing.T) {
+	for computed, written := range map[string]string{
+		`{"from": 0.30000000000000004, "to": 3.8970000000000002}`: `{"from": 0.3, "to": 3.897}`,
+		`{"from": 0.00033333333333333332}`:                        `{"from": 0.000333}`,
+		`{"from": "1:02.300000000000004"}`:                        `{"from": 62.3}`,
+		`{"fps": 29.97002997002997}`:                              `{"fps": "30000/1001"}`,
+		`{"size_mb": 233.33333333333334}`:                         `{"size_mb": 233.333333333}`,
+		`{"loudness": -16.099999999999998}`:                       `{"loudness": -16.1}`,
+		`{"crf": 22.999999999999996}`:                             `{"crf": 23}`,
+	} {
+		got, err := spec.NewRequest("mp4", []byte(computed))
+		want, wantErr := spec.NewRequest("mp4", []byte(written))
+		if err != nil || wantErr != nil || !reflect.DeepEqual(got.Options, want.Options) {
+			t.Errorf("%s: got %+v, %v, want %+v, %v", computed, got.Options, err, want.Options, wantErr)
+		}
+	}
 }
