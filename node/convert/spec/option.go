@@ -308,7 +308,7 @@ func parseBitrate(s string) (float64, bool) {
 		s, factor = rest, 1_000_000
 	}
 	n, ok := ParseNumber(s)
-	n *= factor
+	n = ffmpeg.Micro(n * factor) // 4.1 times a million is not whole in floating point
 	return n, ok && n == math.Trunc(n)
 }
 

@@ -3,6 +3,7 @@ package spec_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -202,6 +203,16 @@ func TestOptionsTakeNumbersThatAScriptComputed(t *testing.T) {
 		want, wantErr := spec.NewRequest("mp4", []byte(written))
 		if err != nil || wantErr != nil || !reflect.DeepEqual(got.Options, want.Options) {
 			t.Errorf("%s: got %+v, %v, want %+v, %v", computed, got.Options, err, want.Options, wantErr)
+		}
+	}
+}
+
+func TestOptionsTakeEveryBitrateInMegabitsWithTwoDecimals(t *testing.T) {
+	for n := 2; n <= 20000; n++ {
+		var got spec.Bitrate
+		text := fmt.Sprintf("%d.%02dM", n/100, n%100)
+		if err := got.UnmarshalText([]byte(text)); err != nil || int(got) != n*10_000 {
+			t.Fatalf("%s: got %d, %v, want %d", text, got, err, n*10_000)
 		}
 	}
 }
