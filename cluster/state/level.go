@@ -10,7 +10,10 @@ import (
 
 // Level is the newest format level that this version of malla supports. Raise it when adding a
 // command, a field or a table: see "Format levels" in the package documentation.
-const Level = 10
+const Level = 11
+
+// PreserveLevel is the first format level at which conversions have the option preserve.
+const PreserveLevel = 11
 
 // FilmLevel is the first format level at which audio is copied track by track, and nodes check the
 // pictures of each other's segments.

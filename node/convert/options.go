@@ -17,13 +17,16 @@ import (
 // resolveOptions makes the choices that the user left to malla. They are stored with the job, so
 // that all its tasks agree.
 func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draft) error {
+	asked := d.plan.Options
+	if level := p.cfg.State.View().Level(); level < state.PreserveLevel {
+		d.plan = d.plan.With(d.plan.WithoutPreserve(level))
+	}
 	if err := checkLevel(p.cfg.State.View().Level(), d.plan.Request); err != nil {
 		return err
 	}
 	if d.subtitles.tracks != nil && p.cfg.State.View().Level() < state.FilmLevel {
 		return state.InvalidField("subtitles", "need format level %d: finish the upgrade of all nodes first", state.FilmLevel)
 	}
-	asked := d.plan.Options
 	if err := p.findBars(ctx, item, d); err != nil {
 		return ingest.UserError(err)
 	}

@@ -87,6 +87,10 @@ func CheckRule(r *state.ConversionRule) error {
 		EncoderParams:    o.EncoderParams,
 		Copy:             o.Copy,
 		Compression:      o.Compression,
+		Preserve:         o.Preserve,
+	}
+	if o.HDR == spec.HDRKeep {
+		harmless.HDR = o.HDR
 	}
 	switch {
 	case o.From != 0 || o.To != 0:
@@ -99,7 +103,7 @@ func CheckRule(r *state.ConversionRule) error {
 	case o != harmless || to.Video.FilmGrain != 0:
 		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space, or use only the options "+
 			"video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, "+
-			"keyframe_interval, encoder_params, copy and compression")
+			"keyframe_interval, encoder_params, preserve, copy and compression")
 	}
 	return nil
 }

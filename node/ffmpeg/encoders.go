@@ -41,7 +41,7 @@ func (r *Runner) Encoders() []string {
 		}
 		names = append(names, h.Name)
 	}
-	return append(names, AudioByTrack, ExactPicture)
+	return append(names, AudioByTrack, ExactPicture, Preserves)
 }
 
 // installHint tells users how to get a missing encoder or decoder.
@@ -94,7 +94,7 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		if name == AudioByTrack {
 			return "The available nodes are too old to keep the audio of this file. Upgrade malla on them."
 		}
-		if name == ExactPicture {
+		if name == ExactPicture || name == Preserves {
 			return "The available nodes are too old to get the picture of this conversion right. Upgrade malla on them."
 		}
 		names = append(names, encoderName(name))
@@ -113,6 +113,7 @@ var encoderTable = []string{
 	Chromaprint, OpenH264, SoftwareH264,
 	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack, ExactPicture,
 	"ac3", "eac3", string(XPSNR), string(VMAF), "av1_hardware", "av1_nvenc", "av1_qsv", "av1_vaapi", "av1_amf",
+	Preserves,
 }
 
 // Chromaprint is the muxer that makes audio fingerprints. Many builds of FFmpeg lack it. It is listed
@@ -127,6 +128,9 @@ const (
 	AudioByTrack = "audio=by-track"
 	ExactPicture = "picture=exact"
 )
+
+// Preserves is the pseudo encoder that all nodes of format level 11 have.
+const Preserves = "source=preserved"
 
 // The encoders that need special treatment here.
 const (

@@ -60,7 +60,7 @@ const (
 func (r *Runner) NewInvocation(p Params, args []string) Invocation {
 	film, _ := p.Info.Video()
 	return Invocation{
-		Args:       r.tools.withDecodeTimes(p.Info, MergeChannels(p.Info, args)),
+		Args:       r.withPlainMatrix(p, r.tools.withDecodeTimes(p.Info, MergeChannels(p.Info, args))),
 		Output:     p.Output,
 		Inputs:     p.Inputs(),
 		Threads:    p.Threads,

@@ -204,7 +204,8 @@ func (t trackPiece) fitFilter(whole media.Stream) string {
 	shape := func(s media.Stream) float64 { return float64(s.Width) * cmp.Or(s.SampleAspect, 1) / float64(s.Height) }
 	wider := shape(t.Stream) / shape(whole)
 	even := func(pixels int, share float64) int { return max(2, int(float64(pixels)*min(1, share)+0.5)&^1) }
-	return fmt.Sprintf("yadif=deint=interlaced,scale=%d:%d,pad=%d:%d:-1:-1,setsar=%s", even(whole.Width, wider), even(whole.Height, 1/wider),
+	return PlainColorFilter(t.Stream) + fmt.Sprintf("yadif=deint=interlaced,scale=%d:%d,pad=%d:%d:-1:-1,setsar=%s",
+		even(whole.Width, wider), even(whole.Height, 1/wider),
 		whole.Width, whole.Height, Number(cmp.Or(whole.SampleAspect, 1)))
 }
 

@@ -41,6 +41,8 @@ type dialect struct {
 	useDemux bool // demux
 	crops    bool // it applies the crop in a container, unless it is told not to
 	trails   bool // its progress ends where the shortest track does
+
+	checksMatrix bool // see [Runner.PlainMatrixArgs]
 }
 
 // dialectOf detects the dialect by trying the newest names on a dummy frame and reading ffmpeg's
@@ -70,6 +72,7 @@ func (d dialect) withVersion(text string) dialect {
 		version := 1000*media.Text(m[1]).Number() + media.Text(m[2]).Number()
 		d.crops = version >= ffmpeg71 // all nodes must see the same frames, so malla crops them itself
 		d.trails = version >= ffmpeg70 && version < ffmpeg9
+		d.checksMatrix = d.trails
 	}
 	return d
 }

@@ -14,6 +14,9 @@ type Color struct {
 	Primaries string `json:"primaries,omitempty"` // such as bt2020
 }
 
+// ReservedColor is FFmpeg's name for the values of a tag that have no meaning.
+const ReservedColor = "reserved"
+
 // HDR reports whether the transfer function is PQ or HLG.
 func (c Color) HDR() bool { return c.Transfer == "smpte2084" || c.Transfer == "arib-std-b67" }
 
@@ -77,7 +80,7 @@ func UsualMatrix(width, height int) string {
 // ShownMatrix returns the matrix with which players show a video that is not RGB.
 func (s Stream) ShownMatrix() string {
 	switch m := s.Color.Matrix; {
-	case m != "" && m != "reserved" && m != "gbr": // gbr is left over from a careless conversion
+	case m != "" && m != ReservedColor && m != "gbr": // gbr is left over from a careless conversion
 		return m
 	case s.Color.HDR() || s.Color.Primaries == "bt2020":
 		return "bt2020nc"

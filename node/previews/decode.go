@@ -159,8 +159,11 @@ func (d *Decoder) decodePreviews(ctx context.Context, v ffmpeg.InputFile, p deco
 	sound := &peaks{}
 	limits := d.runner.DecodeLimits(v.Info, v.Urgency)
 	limits.FileBytes = maxPreviewBytes
-	log, err := d.runner.Exec(ctx, ffmpeg.Command{Args: ffmpeg.MergeChannels(v.Info, p.args(v)), Dir: v.Dir,
-		Stdout: sound, Alive: sound.taken.Load, Limits: limits})
+	args := ffmpeg.MergeChannels(v.Info, p.args(v))
+	if p.film != nil {
+		args = append(d.runner.PlainMatrixArgs(*p.film), args...)
+	}
+	log, err := d.runner.Exec(ctx, ffmpeg.Command{Args: args, Dir: v.Dir, Stdout: sound, Alive: sound.taken.Load, Limits: limits})
 	s := Decoded{Every: p.every, Peaks: sound.loudest}
 	var unread error
 	read := func(name string, w, h int) []*image.YCbCr {

@@ -143,7 +143,7 @@ func rawPictures(name string) []string {
 
 // pictures returns the output arguments that extract a frame every apart seconds.
 func (p decodePlan) pictures(film media.Stream, apart float64, most, pixels int, name string) []string {
-	filter := "fps=1/" + ffmpeg.Number(apart) + ":start_time=0," + size(fit(film, pixels))
+	filter := ffmpeg.PlainColorFilter(film) + "fps=1/" + ffmpeg.Number(apart) + ":start_time=0," + size(fit(film, pixels))
 	if p.toneMaps() {
 		filter += tonemap.Filter(film.Color) + ",format=yuv444p" + tonemap.Tags + ",scale=" + strings.TrimPrefix(plainPixels, ":")
 	} else if plan.FramesHaveMatrix(film) {

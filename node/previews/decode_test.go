@@ -230,3 +230,19 @@ func TestInstallationFaultsAreNotBlamedOnTheFile(t *testing.T) {
 		})
 	}
 }
+
+// These fail only with FFmpeg 7 and later.
+func TestPreviewsOfAFilmWithOddColorTags(t *testing.T) {
+	suite.Slow(t)
+	r := ffmpegtest.Runner(t)
+	for name, tags := range ffmpegtest.OddColors {
+		t.Run(name, func(t *testing.T) {
+			if ffmpegtest.IsVersion5() {
+				suite.LongExcept(t, "YCgCo")
+			}
+			if got, err := look(t, r, ffmpegtest.WithColors(t, tags)); err != nil || len(got.Scenes) == 0 || shade(got.Scenes[0])[0] < 100 {
+				t.Errorf("got %d scenes and %v%s, want grey ones", len(got.Scenes), err, ffmpegtest.Details(err))
+			}
+		})
+	}
+}

@@ -43,7 +43,8 @@ func (e *Encoder) greyFrame(ctx context.Context, a attempt, at float64) ([]byte,
 	film, _ := a.Info.Video()
 	w, h := film.Size()
 	filter := fmt.Sprintf("setpts=0,%s,scale=%d:%d:out_range=pc,format=gray", a.plan.Video.UncroppedChain(), w&^1, h&^1)
-	args := slices.Concat(ffmpeg.QuietArgs("error", 1), []string{"-threads", "1", "-noaccurate_seek", "-ss", ffmpeg.Number(at)}, a.GuardArgs(),
+	args := slices.Concat(ffmpeg.QuietArgs("error", 1), e.runner.PlainMatrixArgs(film),
+		[]string{"-threads", "1", "-noaccurate_seek", "-ss", ffmpeg.Number(at)}, a.GuardArgs(),
 		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(film), "-vf", filter, "-frames:v", "1", "-threads", "1", "-f", "rawvideo", "pipe:1"})
 	out := &ffmpeg.CappedBuffer{Limit: w * h}
 	_, err := e.runner.Exec(ctx, ffmpeg.Command{Args: args, Paths: a.Inputs(), Stdout: out, Limits: e.runner.ReadLimits(0, a.Urgency)})

@@ -19,6 +19,7 @@ import (
 
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/tonemap"
 	"malla/node/media"
 	"malla/node/media/charset"
 	"malla/node/media/subtitle"
@@ -62,7 +63,12 @@ func (e *Encoder) ReadBurnText(ctx context.Context, t Task) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read subtitles: %w", err)
 	}
-	packed := packFile(nil, []byte(subtitle.FitASS(charset.ToUTF8(script, a.plan.Video.Burned.Language), a.plan.Video.CroppedShares())))
+	v := a.plan.Video
+	text := subtitle.FitASS(charset.ToUTF8(script, v.Burned.Language), v.CroppedShares())
+	if v.DimsSubtitles() {
+		text = subtitle.RecolorASS(text, func(rgb [3]uint8) [3]uint8 { return tonemap.TextColor(v.Source.Color, rgb) })
+	}
+	packed := packFile(nil, []byte(text))
 	for _, name := range fonts {
 		font, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one is not written

@@ -23,8 +23,11 @@ const (
 	fullPictures               = 12   // spread over a segment, if the budget allows decoding all of it
 )
 
-// thumbnailFilter ends a chain of filters.
-var thumbnailFilter = fmt.Sprintf(",format=yuv420p,scale=%[1]d:%[1]d:flags=area:out_range=tv,format=yuv444p", check.ThumbSide)
+// thumbnailFilter ends a chain of filters for the input or the output.
+func (a attempt) thumbnailFilter() string {
+	plain := ffmpeg.PlainColorFilter(a.plan.Video.Source)
+	return fmt.Sprintf(",%sformat=yuv420p,scale=%[2]d:%[2]d:flags=area:out_range=tv,format=yuv444p", plain, check.ThumbSide)
+}
 
 // A checkBudget limits the CPU time of full checks to a share of the time spent on encoding.
 type checkBudget struct {
@@ -132,7 +135,7 @@ func (c pictureCheck) args(frames []int, source, result string) []string {
 	a.part.Start = cut.zero - c.index.FileStart
 	a.part.Cut = fmt.Sprintf(`%strim=end_pts=%d,select=(%s)*not(lte(pts\,prev_selected_pts)),`,
 		cut.retime, last+1, strings.Join(times, "+"))
-	shrink := thumbnailFilter
+	shrink := a.thumbnailFilter()
 	if c.ignoresRange {
 		shrink = ",setparams=range=tv" + shrink
 	}

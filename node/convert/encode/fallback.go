@@ -26,7 +26,7 @@ func (e *Encoder) tracksToMend(ctx context.Context, a attempt, in check.Descript
 		return slices.DeleteFunc(a.plan.Mendable(c), func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
 	}
 	for _, sound := range c.Sounds() {
-		if c.Copies(sound) && !a.plan.MustCopy(sound) && in.IsUneven(sound) {
+		if c.Copies(sound) && !a.plan.KeepsGaps(sound) && in.IsUneven(sound) {
 			indexes = append(indexes, sound.Index)
 		}
 	}

@@ -164,6 +164,6 @@ func (a attempt) spotArgs(at float64, source, result string) []string {
 		[]string{"-threads", "1", "-ss", ffmpeg.Number(seek), "-t", ffmpeg.Number(from + 2*margin)}, a.GuardArgs(), []string{"-i", a.Source()},
 		[]string{"-threads", "1", "-ss", ffmpeg.Number(at)}, ffmpeg.OwnGuardArgs(a.plan.Format.Container, ffmpeg.DemuxerList),
 		[]string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output},
-		[]string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-filter:v:0", a.plan.Video.Chain(part) + thumbnailFilter}, raw, []string{"file:" + source},
-		[]string{"-map", "1:V:0", "-vf", "null" + thumbnailFilter, "-frames:v", "1"}, raw, []string{"file:" + result})
+		[]string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-filter:v:0", a.plan.Video.Chain(part) + a.thumbnailFilter()}, raw, []string{"file:" + source},
+		[]string{"-map", "1:V:0", "-vf", "null" + a.thumbnailFilter(), "-frames:v", "1"}, raw, []string{"file:" + result})
 }

@@ -62,7 +62,8 @@ func (e *Encoder) scanSample(ctx context.Context, a attempt, x media.Index, at p
 	}
 	film := a.Info.Main()
 	width := min(film.Width, widest)
-	filter := fmt.Sprintf("trim=start_pts=0,scale=%d:%d:flags=neighbor,format=gray,showinfo,settb=1/25,setpts=N", width, film.Height)
+	filter := ffmpeg.PlainColorFilter(film) +
+		fmt.Sprintf("trim=start_pts=0,scale=%d:%d:flags=neighbor,format=gray,showinfo,settb=1/25,setpts=N", width, film.Height)
 	m := e.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), []string{"-threads", "2", "-noautorotate"}, seek, a.GuardArgs(),
 		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(film), "-vf", filter, ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25",
 			"-frames:v", strconv.Itoa(plan.ScanFrames), "-threads", "1", "-f", "rawvideo", "file:" + a.Output}))

@@ -81,11 +81,11 @@ func scoreArgs(a attempt, c media.Container, key string) []string {
 	if v.Metric == ffmpeg.XPSNR { // it judges motion by the frame rate, which setpts may hide
 		rate = strconv.Itoa(max(1, int(cmp.Or(v.Out.FPS, 25)+0.5)))
 		times = ",fps=" + rate
-		if v.TenBit() { // with more than 8 bits, it misreads frames whose rows have padding
+		if v.Depth() > 8 { // with more than 8 bits, it misreads frames whose rows have padding
 			times += ",scale=ceil(iw/64)*64:ih:flags=neighbor,setsar=1,copy"
 		}
 	}
-	plain := "settb=1/" + rate + ",setpts=N" + times + ",setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
+	plain := ffmpeg.PlainColorFilter(v.Source) + "settb=1/" + rate + ",setpts=N" + times + ",setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
 	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
 		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
 	},

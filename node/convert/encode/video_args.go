@@ -50,11 +50,7 @@ func VideoArgs(v plan.Video, filter string, threads, pass int) []string {
 	// Options name the stream (v:0) because a copied cover may follow it.
 	args := []string{"-map", ffmpeg.StreamSpec(film), "-filter:v:0", filter}
 	if !v.Codec.Lossless {
-		pixels := "yuv420p"
-		if v.TenBit() {
-			pixels = "yuv420p10le"
-		}
-		args = append(args, "-pix_fmt:v:0", pixels)
+		args = append(args, "-pix_fmt:v:0", v.PixFmt())
 		args = append(args, rangeArgs...)
 	}
 	args = append(args, "-c:v:0", v.Codec.Name)
@@ -163,7 +159,7 @@ func vpxSpeed(preset string) []string {
 // hardwareArgs returns the arguments that select the video stream and encode it in hardware.
 func hardwareArgs(a attempt) []string {
 	v := a.plan.Video
-	s := ffmpeg.HardwareSettings{CRF: int(v.CRF), Bitrate: v.Bitrate, Speed: v.Speed(), TenBit: v.TenBit()}
+	s := ffmpeg.HardwareSettings{CRF: int(v.CRF), Bitrate: v.Bitrate, Speed: v.Speed(), TenBit: v.Depth() > 8}
 	if c, limited := v.Ceiling(); limited {
 		s.MaxBitrate, s.Buffer = c.Rate, c.Buffer
 	}

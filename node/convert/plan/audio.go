@@ -23,24 +23,30 @@ type Audio struct {
 	names  bool    // the user has chosen the codec
 	alters bool    // the track has settings that need encoding, beside those of the request
 	listed []Audio // for each [media.Stream].Variant
+
+	staysLossless bool // a lossless track that cannot be copied becomes FLAC
 }
 
 // For returns the settings of one track. The other methods that take a track call it themselves.
 func (a Audio) For(sound media.Stream) Audio {
-	if sound.Variant == 0 || sound.Variant > len(a.listed) {
-		return a
+	if sound.Variant != 0 && sound.Variant <= len(a.listed) {
+		a = a.listed[sound.Variant-1]
 	}
-	return a.listed[sound.Variant-1]
+	if a.staysLossless && isLossless(sound) {
+		a.Codec, a.Bitrate = spec.FLAC, 0
+	}
+	return a
 }
 
 func planAudio(p Plan) Audio {
 	a := Audio{AudioSettings: p.Request.Audio, inVideo: p.Format.Kind == media.Video}
 	a.perTrack = p.Options.Bitrate != 0 || p.Options.AudioBitrate != 0 || p.SizeMB != 0 && !a.inVideo
 	a.copies, a.names = p.MustCopyAudio(), p.NamesAudioCodec() && a.inVideo
+	a.staysLossless = p.Preserve && p.Format.Container == media.Matroska && !p.choosesLossyAudio()
 	for _, t := range p.AudioTracks {
 		if a.inVideo {
 			a.listed = append(a.listed, Audio{AudioSettings: t.Settings, inVideo: true, perTrack: t.OwnBitrate,
-				copies: t.Copy, names: t.NamesCodec, alters: t.Changes})
+				copies: t.Copy, names: t.NamesCodec, alters: t.Changes, staysLossless: a.staysLossless && !t.NamesCodec && !t.Changes})
 		}
 	}
 	sound, _ := p.MainAudio()
@@ -52,6 +58,12 @@ func planAudio(p Plan) Audio {
 		a.Codec = deeper
 	}
 	return a
+}
+
+// choosesLossyAudio reports whether an option asks for a certain codec, or for smaller audio.
+func (p Plan) choosesLossyAudio() bool {
+	o := p.Options
+	return p.NamesAudioCodec() || cmp.Or(float64(o.AudioBitrate), float64(o.Channels), o.SizeMB) != 0
 }
 
 // BitrateOf returns the bits per second with which a track is encoded, or 0 if the encoder chooses them by

@@ -7,6 +7,7 @@ import (
 
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/tonemap"
 )
 
 // Subtitles are drawn last, since tone mapping would tint them. They have the size and the place that a player gives
@@ -66,6 +67,9 @@ const (
 // BurnsText reports whether the segments of a file need [encode.Task.BurnText].
 func (v Video) BurnsText() bool { return v.Burned.IsText() }
 
+// DimsSubtitles reports whether subtitles are burned into HDR, where their white would be the brightest that it has.
+func (v Video) DimsSubtitles() bool { return v.Burned.Type != "" && v.KeepsHDR() }
+
 // BurnsEmbeddedText reports whether finding that text means reading the whole input.
 func (v Video) BurnsEmbeddedText() bool { return v.BurnsText() && !v.Burned.IsFile() }
 
@@ -92,6 +96,9 @@ func (v Video) burnTextFilter(start int64) string {
 	filter, all := v.TextFilter(BurnFile), v.uncropped()
 	if v.pixelShape() != 1 && !v.StretchesText {
 		filter += fmt.Sprintf(":original_size=%.0fx%d", float64(all.width)*v.pixelShape(), all.height)
+	}
+	if v.DimsSubtitles() { // see [tonemap.TextColor]; FFmpeg 7 draws with the matrix of the frames
+		filter = "setparams=colorspace=smpte170m," + filter + ",setparams=colorspace=" + v.Color().Matrix
 	}
 	if all != (area{0, 0, v.Out.Width, v.Out.Height}) {
 		filter = fmt.Sprintf("pad=%d:%d:%d:%d,%s,crop=%d:%d:%[3]d:%[4]d", all.width, all.height, -all.x, -all.y, filter, v.Out.Width, v.Out.Height)
@@ -133,10 +140,14 @@ func (v Video) canvas() area {
 func (v Video) burnBitmapFilter() string {
 	const narrowest, mostCut = 0.74, 0.4 // shares of the canvas; 4:3 has three quarters of 16:9
 	overlay := "overlay=eof_action=pass:repeatlast=0:format=yuv420"
-	if v.TenBit() {
+	if v.Depth() > 8 {
 		overlay += "p10"
 	}
-	c, begin := v.canvas(), fmt.Sprintf("%s;[%s]scale=", ffmpeg.BeforeBitmaps, ffmpeg.StreamSpec(v.Burned))
+	dim := ""
+	if v.DimsSubtitles() {
+		dim = tonemap.BitmapFilter(v.Source.Color) + ","
+	}
+	c, begin := v.canvas(), fmt.Sprintf("%s;[%s]%sscale=", ffmpeg.BeforeBitmaps, ffmpeg.StreamSpec(v.Burned), dim)
 	if float64(v.Out.Width) < narrowest*float64(c.width) { // long lines would not fit
 		c.width, c.height = v.Out.Width, even(float64(c.height*v.Out.Width)/float64(c.width))
 		c.x, c.y = 0, v.Out.Height-c.height

@@ -42,7 +42,7 @@ func (c Ceiling) ForSegment() Ceiling {
 // limitedRate returns the frame rate for a video that is faster than MaxFPS, or else 0. It prefers to keep every
 // second or third frame, because that moves evenly.
 func (v Video) limitedRate() float64 {
-	const jitter, nearEnough = 1.01, 0.79
+	const nearEnough = 0.79
 	has := v.Source.FPS
 	switch {
 	case v.undoesTelecine():
@@ -50,14 +50,21 @@ func (v Video) limitedRate() float64 {
 	case v.Deinterlaces() && v.isInterlaced():
 		has = v.frameRate()
 	}
-	if has <= v.MaxFPS || has <= jitter*v.MaxFPS && !isUsualRate(has) {
+	if v.meetsMaxFPS(has) {
 		return 0
 	}
-	even := has / math.Ceil(has/v.MaxFPS/jitter)
+	even := has / math.Ceil(has/v.MaxFPS/rateJitter)
 	if even = math.Round(1000*even) / 1000; even < nearEnough*v.MaxFPS || even > v.MaxFPS || !isUsualRate(even) {
 		return v.MaxFPS
 	}
 	return even
+}
+
+// rateJitter is the factor by which the mean of a variable frame rate may exceed the rate that it stands for.
+const rateJitter = 1.01
+
+func (v Video) meetsMaxFPS(fps float64) bool {
+	return fps <= v.MaxFPS || (fps <= rateJitter*v.MaxFPS && !isUsualRate(fps))
 }
 
 // isUsualRate reports whether a frame rate is a whole number or one of NTSC, unlike the mean of a variable one.

@@ -53,7 +53,7 @@ func planTracks(p Plan) Tracks {
 			s.Default = s.Default && p.Video.Burned.Type == "" // or players would draw it over the burned one
 		case s.Type != "attachment" || !p.Format.Caps.Files[s.Codec]:
 			t = droppedTrack(becauseUnsupported)
-		case kept[s.Type] >= spec.MaxFonts:
+		case kept[s.Type] >= p.trackLimit(spec.MaxFonts):
 			t = droppedTrack(becauseTooMany)
 		default:
 			t = copiedTrack(becauseCompatible)
@@ -68,6 +68,14 @@ func planTracks(p Plan) Tracks {
 	return append(all, captionTracks(p, all)...)
 }
 
+// trackLimit returns how many tracks of a kind the output may have, given the usual limit.
+func (p Plan) trackLimit(usual int) int {
+	if p.Preserve {
+		return media.MaxStreams
+	}
+	return usual
+}
+
 // keptSounds returns all chosen audio tracks if the format holds that many, and always the main one.
 func keptSounds(p Plan) []media.Stream {
 	heard, ok := p.MainAudio()
@@ -75,7 +83,7 @@ func keptSounds(p Plan) []media.Stream {
 		return nil
 	}
 	all := slices.DeleteFunc(slices.Clone(withChosenAudio(p).Streams), func(s media.Stream) bool { return !s.IsAudio() })
-	all = all[:min(len(all), p.Format.Caps.Sounds)]
+	all = all[:min(len(all), p.trackLimit(p.Format.Caps.Sounds))]
 	if len(all) > 0 && !slices.Contains(all, heard) {
 		all[len(all)-1] = heard
 	}
@@ -107,10 +115,10 @@ func subtitleTrack(p Plan, s media.Stream, kept int) Track {
 		return droppedTrack(becauseUndecodable)
 	case encoder == "":
 		return droppedTrack(becauseUnsupported)
+	case encoder == spec.CopyCodec && kept < p.trackLimit(spec.MaxSubtitles):
+		return copiedTrack(becauseCompatible)
 	case kept >= spec.MaxSubtitles:
 		return droppedTrack(becauseTooMany)
-	case encoder == spec.CopyCodec:
-		return copiedTrack(becauseCompatible)
 	case encoder == s.Codec:
 		return Track{Action: Encode, Reason: becauseUnreliableTimes, Encoder: encoder}
 	default:

@@ -2,9 +2,10 @@ package plan
 
 import (
 	"cmp"
-	"slices"
+	"strings"
 
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -22,6 +23,13 @@ var (
 // the input, and states it, because their guess depends on the frame size.
 func (v Video) Color() media.Color {
 	c := v.Source.Color
+	if c.Transfer == media.ReservedColor {
+		c.Transfer = ""
+	}
+	if c.Primaries == media.ReservedColor {
+		c.Primaries = ""
+	}
+
 	w, h := v.Size()
 	switch {
 	case v.ToneMaps():
@@ -55,9 +63,16 @@ func (v Video) CorrectsColors() bool {
 	return to != InputMatrix(film) || matrix != film.Color.Matrix && to != guessed
 }
 
+func plainColorFilter(v Video, _ Part) string {
+	return strings.TrimSuffix(ffmpeg.PlainColorFilter(v.Source), ",")
+}
+
+func rareColorFilter(v Video, _ Part) string { return ffmpeg.RareColorFilter(v.Color()) }
+
 // colorFilter returns the options of the scale filter and the filter after it that give a video
 // the colours of [Video.Color], unless it is tone mapped.
 func (v Video) colorFilter() (options, tags string) {
+	v.Source.Color = ffmpeg.PlainColor(v.Source)
 	c := v.Color()
 	if !v.Codec.Lossless {
 		options = inputRange(v.Source)
@@ -93,7 +108,7 @@ func InputMatrix(film media.Stream) string {
 // FramesHaveMatrix reports whether each decoded frame names its matrix. Other decoders may ignore
 // the container's tag.
 func FramesHaveMatrix(film media.Stream) bool {
-	return slices.Contains(Matrices, film.Color.Matrix) && (film.Codec == "h264" || film.Codec == "mpeg2video")
+	return ffmpeg.PlainColor(film).Matrix != "" && !film.IsRGB() && (film.Codec == "h264" || film.Codec == "mpeg2video")
 }
 
 // inputRange returns the scale filter's option for full range input. Without it, FFmpeg 4.4 skips

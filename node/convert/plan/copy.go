@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"malla/node/convert/note"
@@ -26,7 +27,7 @@ func videoReason(p Plan) Reason {
 		return becauseCompatible
 	case film.Codec != p.Video.Codec.ID:
 		return becauseOtherCodec
-	case !p.Untouched().Film:
+	case !p.WithoutOptions(p.idleOptions()...).Untouched().Film:
 		return becauseAsked
 	case p.Video.ToneMaps():
 		return becauseToSDR
@@ -40,11 +41,31 @@ func videoReason(p Plan) Reason {
 	return becauseCompatible
 }
 
+// idleOptions names the options that need no encoding, because the video is as they ask already.
+func (p Plan) idleOptions() (names []string) {
+	v := p.Video
+	crop, _ := spec.ParseMargins(v.Crop)
+	for name, idle := range map[string]bool{
+		"resolution":      min(v.Source.Width, v.Source.Height) <= v.ShortSide,
+		"max_fps":         v.Source.FPS != 0 && v.meetsMaxFPS(v.Source.FPS),
+		"video_bit_depth": v.Source.Depth() == strconv.Itoa(v.BitDepth),
+		"crop":            v.Crop != spec.CropAuto && crop == spec.Margins{},
+		"burn_subtitles":  v.Burned.Type == "",
+	} {
+		if idle {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // audioReason returns why an audio track must be encoded, or becauseCompatible.
 func audioReason(p Plan, sound media.Stream) Reason {
 	from, to := p.Input.Container, p.Format.Container
 	// Whoever plays the input can play the same codec in the output. An archive in FFV1 always has FLAC.
 	anyCodec := from == media.Matroska && to == media.Matroska && !p.Video.Codec.Lossless && !p.Verbatim
+	anyCodec = anyCodec || p.Preserve
+	timed := p.Preserve || (!p.Input.Estimated && slices.Contains(timedAudioContainers, from)) // or else the check of the copy decides
 	a := p.Audio.For(sound)
 	switch fits := a.hasTargetCodec(sound) || anyCodec && !a.names && p.Format.HoldsAudio(sound); {
 	case !fits && sound.Codec != a.Codec.ID:
@@ -55,7 +76,7 @@ func audioReason(p Plan, sound media.Stream) Reason {
 		return becauseUnplayable
 	case p.Input.IsSpliced() || sound.Merged > 0:
 		return becauseSeveralParts
-	case p.Input.Estimated || !slices.Contains(timedAudioContainers, from) || to == media.AVI || slices.Contains(p.Findings.Mended, sound.Index):
+	case !timed || to == media.AVI || slices.Contains(p.Findings.Mended, sound.Index):
 		return becauseUnreliableTimes
 	}
 	return becauseCompatible
@@ -68,10 +89,8 @@ func (v Video) takesPixels() bool {
 		return true
 	case "yuva420p":
 		return v.Container == media.WebM || v.Container == media.Matroska // VP8 and VP9 store transparency as side data
-	case "yuv420p10le":
-		return v.TenBit()
 	}
-	return false
+	return v.Source.PixFmt == v.PixFmt()
 }
 
 // widelyPlayable reports whether every player of the codec can play the audio stream.
@@ -109,6 +128,11 @@ func (a Audio) hasTargetCodec(sound media.Stream) bool {
 
 // MustCopy reports whether the user has ruled out encoding an audio track.
 func (p Plan) MustCopy(sound media.Stream) bool { return p.Audio.For(sound).copies }
+
+// KeepsGaps reports whether a copy of an audio track may have the gaps of its source.
+func (p Plan) KeepsGaps(sound media.Stream) bool {
+	return p.MustCopy(sound) || (p.Preserve && p.Format.Container == media.Matroska)
+}
 
 // ForcedCopies returns those of the audio tracks that must be copied.
 func (p Plan) ForcedCopies(t Tracks) []media.Stream {

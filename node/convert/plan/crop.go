@@ -71,7 +71,7 @@ func afterCrop(v Video, in Frame) Frame {
 
 // UncroppedChain returns the filters that come before the crop, for a single frame.
 func (v Video) UncroppedChain() string {
-	return evenFilter(v, Part{}) + "," + letterboxFilter(v, Part{})
+	return ffmpeg.PlainColorFilter(v.Source) + evenFilter(v, Part{}) + "," + letterboxFilter(v, Part{})
 }
 
 // WithBars returns the request with a crop that removes black bars, if they are plausible.

@@ -23,6 +23,9 @@ func releaseNeeds(p Plan) (names []string) {
 	if needsExactPicture(p) {
 		names = append(names, ffmpeg.ExactPicture)
 	}
+	if p.Options.Preserve != "" || p.Video.DimsSubtitles() {
+		names = append(names, ffmpeg.Preserves)
+	}
 	return names
 }
 
@@ -51,7 +54,7 @@ func (p Plan) LeastNeeds() []string {
 	}
 	for _, sound := range p.Tracks.EncodedSounds() {
 		encoder := p.Request.Audio.Codec.Encoder
-		if p.Audio.listed != nil {
+		if p.Audio.listed != nil || p.Preserve {
 			encoder = p.Audio.For(sound).Codec.Encoder
 		}
 		if !slices.Contains(names, encoder) {

@@ -29,6 +29,7 @@ type filter struct {
 
 // filters lists the steps in order. Those before the frame rate also see the frames around a segment.
 var filters = []filter{
+	{text: plainColorFilter},
 	{name: "deinterlace", text: deinterlaceFilter},
 	{name: "denoise", text: denoiseFilter, lead: denoiseLead},
 	{name: "fps", text: rateFilter, effect: afterRate},
@@ -40,6 +41,7 @@ var filters = []filter{
 	{text: captionsOffFilter},
 	{text: aspectFilter},
 	{name: "subtitles", text: burnFilter, lead: burnLead},
+	{text: rareColorFilter},
 }
 
 // A Part is the part of a video that one run of FFmpeg encodes. The zero Part is all of it.

@@ -49,7 +49,7 @@ func (p Plan) Memory(threads int) int64 {
 		const usual, perFrame = 40, 4 // frames, and bytes for each pixel
 		each += perFrame * float64(max(0, frames-usual))
 	}
-	if p.Video.TenBit() {
+	if p.Video.Depth() > 8 {
 		each *= tenBits
 	}
 	return program + int64(film.Width*film.Height)*int64(decoder+decoderThread*(min(threads, ffmpeg.MaxDecoderThreads)-1)) +

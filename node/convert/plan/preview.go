@@ -73,7 +73,7 @@ func (v Video) ScreenSize() (w, h int) {
 // ScreenFilter returns the filters that turn an encoded frame into RGBA of a size, for a screen without HDR.
 func (v Video) ScreenFilter(w, h int) string {
 	const exact = ":flags=bicubic+accurate_rnd+full_chroma_int"
-	scale, c := fmt.Sprintf("scale=%d:%d%s", w, h, exact), v.Color()
+	scale, c := fmt.Sprintf("%sscale=%d:%d%s", ffmpeg.PlainColorFilter(v.Source), w, h, exact), v.Color()
 	switch {
 	case c.HDR():
 		return scale + tonemap.Filter(c) + ",format=rgba"

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"strconv"
 
 	"malla/node/convert/spec"
 	"malla/node/media"
@@ -20,6 +21,7 @@ type Video struct {
 	InSegments      bool // it is encoded in parts that are joined
 	inScenes        bool // like PerScene, but also for the conversion of one scene
 	dropsCaptions   bool
+	keepsDepth      bool // see [spec.Request.Preserve]
 	copied          bool
 	firstFrame      float64 // seconds at which the video's first frame would enter the filters
 }
@@ -27,7 +29,7 @@ type Video struct {
 func planVideo(p Plan) Video {
 	v := Video{VideoSettings: p.Request.Video, Container: p.Format.Container}
 	v.MatrixMayChange, v.dropsCaptions = p.Input.Container.IsMPEG(), p.SubtitleLanguages == spec.NoTracks
-	v.inScenes = p.Options.PerScene == spec.On
+	v.inScenes, v.keepsDepth = p.Options.PerScene == spec.On, p.Preserve
 	v.Source, _ = p.Input.Video()
 	v.Burned, _ = burnedTrack(p)
 	if p.MustCopyVideo() {
@@ -35,7 +37,7 @@ func planVideo(p Plan) Video {
 	}
 	p.Video = v
 	v.copied = videoReason(p) == becauseCompatible
-	if v.MaxFPS != 0 {
+	if v.MaxFPS != 0 && !v.copied {
 		v.FPS = v.limitedRate()
 	}
 	if v.undoesTelecine() {
@@ -79,26 +81,41 @@ func (v Video) ToneMaps() bool {
 	return v.HDR == spec.HDRConvert && v.Source.Color.HDR() || v.HDR == spec.HDRKeep && v.Source.Color.Dolby()
 }
 
-// TenBit reports whether the encoded video has 10 bits. By default AV1 keeps them, since all its
-// players support that. HEVC and VP9 keep them for HDR, which would show banding.
-func (v Video) TenBit() bool {
+// Depth returns the bits per sample that a lossy encoder gives the video. By default AV1 keeps 10, since all its
+// players support that. HEVC and VP9 keep them along with HDR, which would show banding.
+func (v Video) Depth() int {
+	most := 8
 	switch {
 	case v.BitDepth != 0:
-		return v.BitDepth == 10
-	case v.Codec.ID == spec.AnyAV1:
-		return v.Source.Depth() != "8"
+		return v.BitDepth
+	case v.Profile != "", v.Encoder == spec.Hardware && v.Codec.ID == spec.X264.ID:
+	case v.keepsDepth && v.Encoder != spec.Hardware:
+		most = v.Codec.MaxDepth()
+	case v.keepsDepth, v.Codec.ID == spec.AnyAV1:
+		most = 10
+	case v.KeepsHDR() && (v.Codec.Name == spec.X265.Name || v.Codec.Name == spec.VP9.Name):
+		most = 10
 	}
-	return v.HDR == spec.HDRKeep && v.Source.Color.HDR() && !v.Source.Color.Dolby() && v.Source.Depth() != "8" &&
-		(v.Codec.Name == spec.X265.Name || v.Codec.Name == spec.VP9.Name)
+
+	has := int(media.Text(v.Source.Depth()).Number())
+	return min(most, has+has%2)
 }
+
+// PixFmt returns the pixel format that a lossy encoder gives the video.
+func (v Video) PixFmt() string {
+	if v.Depth() == 8 {
+		return "yuv420p"
+	}
+	return "yuv420p" + strconv.Itoa(v.Depth()) + "le"
+}
+
+// KeepsHDR reports whether both the input and the output are HDR.
+func (v Video) KeepsHDR() bool { return v.Source.Color.HDR() && !v.ToneMaps() }
 
 // encoded returns the video with the pixel format, the size and the HDR data that a lossy encoder gives it.
 func (v Video) encoded() media.Stream {
 	out := v.Source
-	out.PixFmt, out.DolbyVision, out.HDR10Plus, out.Crop = "yuv420p", false, false, [4]int{}
-	if v.TenBit() {
-		out.PixFmt = "yuv420p10le"
-	}
+	out.PixFmt, out.DolbyVision, out.HDR10Plus, out.Crop = v.PixFmt(), false, false, [4]int{}
 	out.Width, out.Height = v.Size()
 	out.Rotation, out.SampleAspect = 0, shownAspect(v.cropped())*float64(out.Height)/float64(out.Width)
 	return out

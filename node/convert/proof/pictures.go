@@ -66,10 +66,12 @@ func (c *comparison) pictureArgs(video pair) []string {
 	if source.Color.Range == "pc" || strings.HasPrefix(source.PixFmt, "yuvj") {
 		back = "scale=out_range=pc"
 	}
+	plain := ffmpeg.PlainColorFilter(source)
 	graph := fmt.Sprintf("[0:%d]metadata@tags=print,"+logged+",%s[in];[1:%d]"+logged+",%s,%s[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]",
-		video.in.Index, "original", numbered, video.out.Index, "result", back, numbered)
+		video.in.Index, "original", plain+numbered, video.out.Index, "result", plain+back, numbered)
 	threads := strconv.Itoa(min(c.original.Threads, ffmpeg.MaxDecoderThreads))
 	args := append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), "-copyts", "-filter_complex_threads", threads)
+	args = append(args, c.runner.PlainMatrixArgs(source)...)
 	for _, f := range []file{c.original, c.result} {
 		args = slices.Concat(args, []string{"-threads", threads}, f.GuardArgs(), []string{"-i", f.Source()})
 	}

@@ -187,6 +187,17 @@ func (c VideoCodec) CRFRange() (least, most float64) {
 	return o.Min, o.Max
 }
 
+// MaxDepth returns the most bits per sample that a lossy encoder is asked for.
+func (c VideoCodec) MaxDepth() int {
+	switch _, deep := option(c.Options, "video_bit_depth"); {
+	case c.Name == X265.Name:
+		return 12
+	case deep:
+		return 10
+	}
+	return 8
+}
+
 // AnyAV1 is the video codec that leaves the choice of the encoder to [plan.Plan.ForEncoders].
 const AnyAV1 = "av1"
 

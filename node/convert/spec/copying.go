@@ -31,6 +31,14 @@ func (r Request) Untouched() Copying {
 	return same
 }
 
+// WithoutOptions returns the request as if the user had not named these options. Its settings stay.
+func (r Request) WithoutOptions(names ...string) Request {
+	for _, name := range names {
+		value{}.put(row(name).choice(&r.Options))
+	}
+	return r
+}
+
 // WithoutCopying returns the request that encodes every track that may be encoded.
 func (r Request) WithoutCopying() Request {
 	r.Copy, r.Options.Copy = CopyNever, CopyNever

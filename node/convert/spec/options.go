@@ -57,6 +57,8 @@ type Options struct {
 	TargetVMAF       float64 `json:"target_vmaf,omitempty"`
 	TargetXPSNR      float64 `json:"target_xpsnr,omitempty"`
 	PerScene         string  `json:"per_scene,omitempty"`
+
+	Preserve string `json:"preserve,omitempty"`
 }
 
 // An optionRow defines an option. Packages plan and encode implement its effect.
@@ -366,6 +368,17 @@ var optionTable = []optionRow{
 		setting:    func(r *Request) any { return &r.Video.BitDepth },
 		unaffected: audioOnly,
 		level:      9,
+	},
+	{
+		Option: Option{Name: "preserve", Type: "switch", Group: VideoGroup, Default: off, Values: []string{off, On},
+			Label: "Preserve formats", Hint: "Keeps the bit depth, and copies all audio that the format can hold", Example: On,
+			Meaning: map[string]string{off: "suit more players", On: "keep bit depth and audio"}},
+		choice:     func(o *Options) any { return &o.Preserve },
+		setting:    func(r *Request) any { return &r.Preserve },
+		appliesTo:  everyVideo,
+		unaffected: both,
+		spelling:   switchWord,
+		level:      11,
 	},
 	{
 		Option: Option{Name: "audio_bitrate", Type: "bitrate", Group: AudioGroup,

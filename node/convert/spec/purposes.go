@@ -21,9 +21,12 @@ type Purpose struct {
 
 var (
 	webCRF, openCRF, smallCRF = 23, 31, 28
-	savingCRF                 = 18
+	savingCRF, savingAV1CRF   = 18, 24
 	archiveCompression        = 8
 )
+
+// SaveSpace is the name of the purpose that shrinks a film and keeps all else.
+const SaveSpace = "save-space"
 
 // purposes follow common recommendations: YouTube's and Mozilla's for web video, Google's crf for
 // VP9 at 1080p, and -16 LUFS for podcast platforms.
@@ -40,9 +43,12 @@ var purposes = []Purpose{
 	{Name: "small", Kind: media.Video, Format: "mp4", Label: "For messaging",
 		Text:    "Small enough to send: 480p, basic audio quality.",
 		Options: Options{Resolution: "480p", CRF: &smallCRF, Channels: 2, AudioBitrate: 64_000}},
-	{Name: "save-space", Kind: media.Video, Format: "mkv", Label: "Save space",
-		Text:    "Smaller, and looks the same: HEVC in Matroska at the full size. Rules can replace originals with it.",
-		Options: Options{VideoCodec: "libx265", CRF: &savingCRF}},
+	{Name: SaveSpace, Kind: media.Video, Format: "mkv", Label: "Save space",
+		Text:    "Smaller, and looks the same: HEVC in Matroska, with the original's HDR, bit depth and audio. Rules can replace originals with it.",
+		Options: Options{VideoCodec: "libx265", CRF: &savingCRF, HDR: HDRKeep, Preserve: On}},
+	{Name: "av1", Kind: media.Video, Format: "mkv", Label: "Save space with AV1",
+		Text:    "Like Save space, in AV1. Usually smaller, but needs a newer player.",
+		Options: Options{VideoCodec: AnyAV1, CRF: &savingAV1CRF, HDR: HDRKeep, Preserve: On}},
 	{Name: "lossless", Kind: media.Video, Format: "mkv", Label: "Lossless video",
 		Text:    "For archiving, lossless and with checksums: FFV1 and FLAC in Matroska. Large files.",
 		Options: Options{VideoCodec: "ffv1"}},

@@ -39,7 +39,7 @@ func TestPurposesAreAsks(t *testing.T) {
 		}
 	}
 	for _, row := range []struct{ name, raw, want string }{
-		{"tv", ``, "purpose: choose one of phone, web, web-open, small, save-space, lossless, podcast, music-archive"},
+		{"tv", ``, "purpose: choose one of phone, web, web-open, small, save-space, av1, lossless, podcast, music-archive"},
 		{"phone", `{"crf": 99}`, "options.crf: 99 is not in 0..51"},
 		{"podcast", `{"crf": 20}`, "options.crf: does not apply to mp3"},
 		{"lossless", `{"crf": 20}`, "options.crf: does not apply to the codec ffv1; omit it or choose another video_codec"},

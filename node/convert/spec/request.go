@@ -26,6 +26,7 @@ type Request struct {
 	From, To float64 // seconds of the input; To 0: its end
 	Copy     string  // whether compatible tracks may be copied
 	Verbatim bool    // audio is copied with its gaps
+	Preserve bool    // the bit depth and the audio stay as they are, even if fewer players support them
 
 	AudioLanguages    string // see [parseLanguages]; empty: all
 	SubtitleLanguages string // likewise

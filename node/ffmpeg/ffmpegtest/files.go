@@ -184,3 +184,22 @@ func NeedEncoders(t testing.TB, args []string) {
 		}
 	}
 }
+
+// OddColors has colour tags that the filters of FFmpeg 7 and later refuse: primaries, transfer, matrix and full range, as
+// H.273 numbers them.
+var OddColors = map[string][4]int{
+	"reserved, as on Android": {0, 6, 3, 1},
+	"RGB":                     {2, 2, 0, 0},
+	"constant luminance":      {9, 14, 10, 0},
+	"Dolby's IPT":             {9, 16, 15, 1},
+	"ICtCp":                   {9, 16, 14, 0},
+	"YCgCo":                   {1, 1, 8, 0},
+	"logarithmic":             {1, 9, 1, 0},
+}
+
+// WithColors returns a grey H.264 video of two seconds with one of the [OddColors].
+func WithColors(t testing.TB, tags [4]int) string {
+	filter := fmt.Sprintf("h264_metadata=colour_primaries=%d:transfer_characteristics=%d:matrix_coefficients=%d:video_full_range_flag=%d",
+		tags[0], tags[1], tags[2], tags[3])
+	return Make(t, "colours.mp4", "-f", "lavfi", "-i", "color=gray:size=64x64:rate=5:duration=2", "-preset", "ultrafast", "-g", "5", "-bsf:v", filter)
+}

@@ -55,19 +55,23 @@ func toPQ(l float64) float64 {
 
 func pq(v light) light { return light{fromPQ(v[0]), fromPQ(v[1]), fromPQ(v[2])} }
 
+// Constants of HLG: BT.2100, table 5.
+const hlgA, hlgB, hlgC, hlgGamma = 0.17883277, 0.28466892, 0.55991073, 1.2
+
 // hlg converts HLG to linear light for a display that peaks at [peakBrightness]: BT.2100, table 5.
 func hlg(v light) light {
-	const a, b, c, gamma = 0.17883277, 0.28466892, 0.55991073, 1.2
 	for i, e := range v {
 		if e <= 0.5 {
 			v[i] = e * e / 3
 		} else {
-			v[i] = (math.Exp((e-c)/a) + b) / 12
+			v[i] = (math.Exp((e-hlgC)/hlgA) + hlgB) / 12
 		}
 	}
-	y := 0.2627*v[0] + 0.6780*v[1] + 0.0593*v[2]
-	return v.times(peakBrightness * math.Pow(y, gamma-1))
+	return v.times(peakBrightness * math.Pow(v.luminance(), hlgGamma-1))
 }
+
+// luminance weighs the BT.2020 primaries.
+func (l light) luminance() float64 { return 0.2627*l[0] + 0.6780*l[1] + 0.0593*l[2] }
 
 func (l light) times(f float64) light { return light{l[0] * f, l[1] * f, l[2] * f} }
 

@@ -266,10 +266,16 @@ func (v View) burnIn(film media.Stream, args []string) []string {
 	if !v.Burned {
 		return args
 	}
-	const graph = "[0:%d]scale=%d:%d:force_original_aspect_ratio=decrease[text];[0:%d][text]overlay=x=(W-w)/2:y=H-h:eof_action=pass:repeatlast=0,%s[seen]"
+	const graph = "[0:%d]scale=%d:%d:force_original_aspect_ratio=decrease[text];" +
+		"%s[text]overlay=x=(W-w)/2:y=H-h:eof_action=pass:repeatlast=0,%s[seen]"
+	picture := "[" + ffmpeg.StreamSpec(film) + "]"
+	if plain := ffmpeg.PlainColorFilter(film); plain != "" {
+		picture += plain + "null[plain];[plain]"
+	}
+
 	args = slices.Clone(args)
 	args[1], args[2] = "[seen]", "-filter_complex"
-	args[3] = fmt.Sprintf(graph, v.Burn, film.Width, film.Height, film.Index, args[3])
+	args[3] = fmt.Sprintf(graph, v.Burn, film.Width, film.Height, picture, args[3])
 	return args
 }
 

@@ -1,0 +1,66 @@
+package encode
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/nodetest/suite"
+)
+
+func TestPreserveKeepsHDRDepthAndAudio(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r := ffmpegtest.Runner(t)
+	const hdr = "-vf setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=smpte2084 -colorspace bt2020nc -color_primaries bt2020 -color_trc smpte2084 "
+	const gap = `-af asetpts=PTS+gt(T\,1)*0.3/TB `
+	for _, row := range []struct{ file, purpose, args, want string }{
+		{"hdr.mp4", "save-space", hdr + "-pix_fmt yuv420p10le -c:a:0 ac3 -c:a:1 alac", "hevc yuv420p10le smpte2084 ac3 alac"},
+		{"hdr.mkv", "av1", hdr + "-pix_fmt yuv420p10le -c:a:0 eac3 -c:a:1 flac", "av1 yuv420p10le smpte2084 eac3 flac"},
+		{"ten.mov", "save-space", "-pix_fmt yuv420p10le -c:a:0 pcm_s24le -c:a:1 aac", "hevc yuv420p10le pcm_s24le aac"},
+		{"twelve.mkv", "save-space", "-c:v ffv1 -pix_fmt yuv420p12le -c:a ac3", "hevc yuv420p12le ac3 ac3"},
+		{"gaps.mkv", "save-space", gap + "-c:a:0 ac3 -c:a:1 mp2", "hevc yuv420p ac3 mp2"},
+		{"disc.m2ts", "save-space", "-c:a:0 ac3 -c:a:1 pcm_bluray -ac 2", "hevc yuv420p ac3 flac"},
+		{"dvd.vob", "save-space", "-c:v mpeg2video -c:a:0 ac3 -c:a:1 mp2", "hevc yuv420p ac3 mp2"},
+		{"old.avi", "save-space", "-c:v mpeg4 -c:a:0 ac3 -c:a:1 libmp3lame", "hevc yuv420p ac3 mp3"},
+	} {
+		t.Run(row.file, func(t *testing.T) {
+			suite.LongExcept(t, "hdr.mp4", "disc.m2ts")
+			args := strings.Fields("-map 0 -map 1 -map 1 -c:v libx264 -preset ultrafast -r 25 " + row.args)
+			in := ffmpegtest.Make(t, row.file, ffmpegtest.With(ffmpegtest.KeyedArgs, args...)...)
+			request, err := spec.ParseRequest(row.purpose, "", []byte(`{"preset": "ultrafast"}`))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := r.CheckEncoders(request.Encoders()); err != nil {
+				t.Skip(err)
+			}
+
+			task := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "out.mkv"), Info: ffmpegtest.Probe(t, r, in), Threads: 1}}
+			task.Request = request
+			convert(t, r, task)
+			x := ffmpegtest.Index(t, r, in, task.Info).ForSegments(task.Info.Container)
+			joined, err := encodeInPieces(t, r, task, x, everyKey(x))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			for _, out := range []string{task.Output, joined} {
+				var got []string
+				for _, s := range ffmpegtest.Probe(t, r, out).Streams {
+					got = append(got, s.Codec, s.PixFmt)
+					if s.Color.HDR() {
+						got = append(got, s.Color.Transfer)
+					}
+				}
+				if want := strings.Fields(row.want); !slices.Equal(strings.Fields(strings.Join(got, " ")), want) {
+					t.Errorf("%s: got %v, want %v", filepath.Base(out), got, want)
+				}
+			}
+		})
+	}
+}

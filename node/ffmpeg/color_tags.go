@@ -1,0 +1,96 @@
+package ffmpeg
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"malla/node/media"
+)
+
+// From version 7 on, FFmpeg's filters refuse frames with rare or reserved colour tags, even if no colour has to be
+// converted. So every chain of filters removes those tags first.
+
+// plainMatrices lists the matrices that the filters of every version accept.
+var plainMatrices = []string{"bt709", "fcc", "bt470bg", "smpte170m", "smpte240m", "bt2020nc"}
+
+// Rare tags that mean something, and that every version can set.
+var (
+	rareMatrices  = []string{"bt2020c", "ycgco", "smpte2085", "chroma-derived-nc", "chroma-derived-c", "ictcp"}
+	rareTransfers = []string{"log100", "log316"}
+)
+
+// PlainColor returns the tags that the frames of a video have after [PlainColorFilter].
+func PlainColor(film media.Stream) media.Color {
+	c := film.Color
+	if !slices.Contains(plainMatrices, c.Matrix) && !film.IsRGB() {
+		c.Matrix = ""
+	}
+	if c.Transfer == media.ReservedColor || slices.Contains(rareTransfers, c.Transfer) {
+		c.Transfer = ""
+	}
+	if c.Primaries == media.ReservedColor {
+		c.Primaries = ""
+	}
+	return c
+}
+
+// PlainColorFilter returns the filter that removes the colour tags which other filters may refuse. It ends with a
+// comma, and is empty for most videos.
+func PlainColorFilter(film media.Stream) string {
+	var options []string
+	plain := PlainColor(film)
+	unnamed := film.Color.Matrix == "" && film.Color.HDR() // FFmpeg 5 has no name for the matrix of Dolby Vision
+	if plain.Matrix != film.Color.Matrix || unnamed {
+		options = append(options, "colorspace=unknown")
+	}
+	if plain.Transfer != film.Color.Transfer {
+		options = append(options, "color_trc=unknown")
+	}
+	if plain.Primaries != film.Color.Primaries {
+		options = append(options, "color_primaries=unknown")
+	}
+	if options == nil {
+		return ""
+	}
+	return "setparams=" + strings.Join(options, ":") + ","
+}
+
+// RareColorFilter returns the filter that gives frames those tags of c which [PlainColorFilter] has removed, or "".
+func RareColorFilter(c media.Color) string {
+	var options []string
+	if slices.Contains(rareMatrices, c.Matrix) {
+		options = append(options, "colorspace="+c.Matrix)
+	}
+	if slices.Contains(rareTransfers, c.Transfer) {
+		options = append(options, "color_trc="+c.Transfer)
+	}
+	if options == nil {
+		return ""
+	}
+	return "setparams=" + strings.Join(options, ":")
+}
+
+// headerFilters names the bitstream filters that can change the colour tags of a codec.
+var headerFilters = map[string]string{"h264": "h264_metadata", "hevc": "hevc_metadata", "av1": "av1_metadata", "mpeg2video": "mpeg2_metadata"}
+
+// PlainMatrixArgs returns the input options for decoding a video whose matrix has a reserved value, as on some Android
+// phones. FFmpeg 7 refuses that before the first filter, so it is removed from the packets.
+func (r *Runner) PlainMatrixArgs(film media.Stream) []string {
+	filter := headerFilters[film.Codec]
+	if film.Color.Matrix != media.ReservedColor || filter == "" || !r.tools.dialect.checksMatrix {
+		return nil
+	}
+	return []string{"-bsf:" + strconv.Itoa(film.Index), filter + "=matrix_coefficients=2"}
+}
+
+// withPlainMatrix adds [Runner.PlainMatrixArgs] to arguments that filter the video of p.
+func (r *Runner) withPlainMatrix(p Params, args []string) []string {
+	film, _ := p.Info.Video()
+	options, source := r.PlainMatrixArgs(film), slices.Index(args, p.Source())
+	filters := func(arg string) bool { return strings.Contains(arg, PlainColorFilter(film)) }
+	if options == nil || source < 1 || !slices.ContainsFunc(args, filters) {
+		return args
+	}
+	return slices.Concat(args[:source-1], options, args[source-1:])
+}
