@@ -63,13 +63,12 @@ func (v Source) OwnText(ctx context.Context, track media.Stream) (string, error)
 	}
 	defer f.Close()
 	blocks, err := matroska.WebVTTCues(f, f.Size, track.Index, maxCaptions)
-	var cues []Cue
 	start := time.Duration(v.Info.StartTime() * float64(time.Second))
-	for _, c := range blocks {
-		text := strings.Join(strings.FieldsFunc(strings.ReplaceAll(c.Text, "-->", "--&gt;"), func(r rune) bool { return r == '\n' || r == '\r' }), "\n")
-		cues = append(cues, Cue{max(0, c.From-start), max(0, c.To-start), text, c.Place})
+	for i, c := range blocks {
+		blocks[i] = subtitle.Cue{From: max(0, c.From-start), To: max(0, c.To-start), Text: subtitle.FromWebVTT(c.Text),
+			Place: subtitle.PlaceOf(string(c.Place), c.Text)}
 	}
-	return "WEBVTT\n" + WebVTT(FillEndTimes(cues)), err
+	return "WEBVTT\n" + WebVTT(CuesOf(blocks)), err
 }
 
 // Read reads the whole file without decoding video or audio, and returns the tracks by index.
@@ -165,21 +164,19 @@ func closedCaptionArgs(info media.Info) []string {
 
 var (
 	cueHead           = regexp.MustCompile(`(?m)^(?:[^\r\n]+\r?\n)??(?:(\d+):)?(\d\d):(\d\d)[,.](\d{3}) --> (?:(\d+):)?(\d\d):(\d\d)[,.](\d{3})[^\n]*\n`)
-	eventFormat       = regexp.MustCompile(`(?im)^Format:.*\btext\b.*`) // FFmpeg writes the usual fields, whatever this line says
-	webVTTMarkup      = regexp.MustCompile(`</?(?:c|v|lang|ruby|rt|\d+:)\b[^<>]*>|(<[ibu])\.[^<>]*`)
 	unsupportedMarkup = regexp.MustCompile(`</?font[^<>]*>|\{\\[^{}]*\}`)                                          // markup that WebVTT lacks
 	drawing           = regexp.MustCompile(`(?:^|>)m(?: -?\d+(?:\.\d+)?){2}(?: (?:[mnlbspc]|-?\d+(?:\.\d+)?))* ?`) // ASS drawing commands
 	styles            = regexp.MustCompile(`&lt;(/?[ibu])&gt;`)
 	escapedEntity     = regexp.MustCompile(`&amp;#?\w+;`)
+
+	// FFmpeg writes the usual fields of ASS, whatever this line says.
+	eventFormat = regexp.MustCompile(`(?im)^Format:.*\btext\b.*`)
 )
 
 // parseSubtitles parses a [Format] as FFmpeg writes it.
 func parseSubtitles(text, format string) (all []subtitle.Cue) {
-	switch format {
-	case "ass":
+	if format == "ass" {
 		return subtitle.ParseASS(eventFormat.ReplaceAllString(text, ""))
-	case "webvtt":
-		text = webVTTMarkup.ReplaceAllString(text, "$1")
 	}
 	heads := cueHead.FindAllStringSubmatchIndex(text, -1)
 	for i, head := range heads {
@@ -194,6 +191,9 @@ func parseSubtitles(text, format string) (all []subtitle.Cue) {
 			}
 		}
 		settings, body := text[head[len(head)-1]:head[1]], text[head[1]:end]
+		if format == "webvtt" {
+			body = subtitle.FromWebVTT(strings.TrimSpace(body))
+		}
 		all = append(all, subtitle.Cue{From: clockTime(n[1:5]), To: clockTime(n[5:]), Text: body, Place: subtitle.PlaceOf(settings, body)})
 	}
 	return all

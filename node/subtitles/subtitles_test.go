@@ -32,3 +32,15 @@ func TestSubtitlesSurviveAPanicOfTheirParser(t *testing.T) {
 		t.Error("got no error")
 	}
 }
+
+func TestCuesOfWebVTTTracks(t *testing.T) {
+	for text, want := range map[string]string{
+		" \na<00:01.500><c> b</c>\n \n\nc":          "a b\nc",
+		"<v.loud Ana><b.x y>a</b> <c-3po> it&#39;s": "<b>a</b> &lt;c-3po&gt; it's",
+		"<ruby>東<rt>とう":                             "東(とう)",
+	} {
+		if got := CuesOf(parseSubtitles("WEBVTT\n\n00:01.000 --> 00:02.000\n"+text+"\n", "webvtt")); len(got) != 1 || got[0].Text != want {
+			t.Errorf("%q: got %+v, want %q", text, got, want)
+		}
+	}
+}

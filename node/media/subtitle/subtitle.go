@@ -1,5 +1,5 @@
 // Package subtitle reads the text, time and place of subtitles in ASS scripts and in closed captions
-// (CEA-608).
+// (CEA-608), and converts between the markup of WebVTT and SubRip.
 package subtitle
 
 import "time"
