@@ -19,7 +19,7 @@ import (
 func TrackText(data []byte, language string, rate float64, end time.Duration) (text, codec string, err error) {
 	errLate := errors.New("all its subtitles begin after the video ends")
 	text = decoded(data, language)
-	if events.MatchString(text) && len(subtitle.ParseASS(text)) > 0 {
+	if isASS(text) {
 		text, left := subtitle.ClipASS(text, end)
 		if left == 0 {
 			return "", "", errLate
@@ -54,7 +54,7 @@ func TrackText(data []byte, language string, rate float64, end time.Duration) (t
 		if c.place.Above() {
 			c.text = `{\an8}` + c.text
 		}
-		plain := unescaped.Replace(tagLike.ReplaceAllString(c.text, "<\u2060$1"))
+		plain := subtitle.SubRipText(c.text)
 		fmt.Fprintf(&b, "%d\n%s\n%s\n\n", i+1, strings.ReplaceAll(times, ".", ","), fontMark.ReplaceAllStringFunc(plain, unmarkFont))
 	}
 	return b.String(), codec, nil
@@ -64,10 +64,6 @@ var (
 	fontTag    = regexp.MustCompile(`(?i)</?font\b[^<>]*>`)
 	fontColour = regexp.MustCompile(`color\s*=\s*["']?\s*#?(\w+)`)
 	hexColour  = regexp.MustCompile(`^[0-9a-f]{6}$`)
-
-	// tagLike matches escaped text that FFmpeg and players would hide as an unknown tag. SubRip has no escapes, but an invisible
-	// word joiner after the bracket prevents that.
-	tagLike = regexp.MustCompile(`&lt;( *[\w/]+(?: [^\n<]*?)?&gt;)`)
 
 	// fontMark stands for a font tag while the text is cleaned. It starts with a code point that Unicode reserves for internal use.
 	fontMark = regexp.MustCompile("\ufdd1(/|[0-9a-f]{6})")

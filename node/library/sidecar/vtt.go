@@ -3,6 +3,7 @@ package sidecar
 import (
 	"bytes"
 	"fmt"
+	"html"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,6 +37,7 @@ var (
 	tags      = regexp.MustCompile(`< */? *([a-zA-Z][a-zA-Z0-9]*)([^<>]*)>|<[\d:]+\.\d+>`) // the second is a time in WebVTT
 	closer    = regexp.MustCompile(`< */ *(\w+) *>`)
 	lineBreak = regexp.MustCompile(`(?i)\s*(< *br */? *>\s*)+`)
+	reference = regexp.MustCompile(`&#?\w+;`)
 )
 
 // VTT converts a subtitle file to WebVTT. It detects SubRip, Sub Station Alpha, WebVTT, SubViewer,
@@ -98,7 +100,10 @@ func noSubtitlesMessage(data []byte) string {
 
 // parse detects the subtitle format, from its markers or its first timing line, and parses text.
 func parse(text string, rate float64) []cue {
-	if events.MatchString(text) {
+	if isWebVTT(text) {
+		return parseWebVTT(strings.Split(text, "\n"))
+	}
+	if isASS(text) {
 		return parseASS(text)
 	}
 	if syncs.MatchString(text) {
@@ -106,13 +111,14 @@ func parse(text string, rate float64) []cue {
 	}
 	lines := strings.Split(text, "\n")
 	for _, line := range lines {
+		t, isTiming := timingOf(line)
 		switch {
-		case timesOf(line) != nil:
-			return parseSRT(lines)
 		case microDVD.MatchString(line):
 			return parseMicroDVD(lines, rate)
 		case mpl2.MatchString(line):
 			return parseMPL2(lines)
+		case isTiming && (t.hasFractions || !hasLetters(t.before)):
+			return parseSRT(lines)
 		case plainTime.MatchString(line):
 			return parseTMPlayer(lines)
 		}
@@ -121,6 +127,11 @@ func parse(text string, rate float64) []cue {
 }
 
 var events = regexp.MustCompile(`(?i)(?:^|\n)\s*\[events\]\s*\n`)
+
+// isASS reports whether text is Sub Station Alpha. A cue of another format may say "[Events]" too.
+func isASS(text string) bool {
+	return !isWebVTT(text) && events.MatchString(text) && len(subtitle.ParseASS(text)) > 0
+}
 
 // fillEndTimes sets the end of cues that have none: the start of the next cue, but at most five seconds
 // later.
@@ -147,7 +158,7 @@ func timestamp(ms int) string {
 	return fmt.Sprintf("%02d:%02d:%02d.%03d", ms/3_600_000, ms/60_000%60, ms/1000%60, ms%1000)
 }
 
-// cueText is like [markupText] for formats without escapes. Words in angle brackets, such as <music>, stay text.
+// cueText is like [markupText], but words in angle brackets, such as <music>, stay text.
 func cueText(text string) string {
 	closed := map[string]bool{"font": true, "br": true}
 	for _, m := range closer.FindAllStringSubmatch(text, -1) {
@@ -155,7 +166,9 @@ func cueText(text string) string {
 	}
 	return markupText(tags.ReplaceAllStringFunc(text, func(tag string) string {
 		m := tags.FindStringSubmatch(tag)
-		if name := strings.ToLower(m[1]); closed[name] || isStyle(name) && strings.TrimSpace(m[2]) == "" {
+		name := strings.ToLower(m[1])
+		isTime, isPlainStyle := name == "", isStyle(name) && isBlank(m[2])
+		if closed[name] || isTime || isPlainStyle {
 			return tag
 		}
 		return "&lt;" + tag[1:]
@@ -164,7 +177,8 @@ func cueText(text string) string {
 
 func isStyle(tag string) bool { return tag == "b" || tag == "i" || tag == "u" }
 
-// markupText escapes text for WebVTT and removes all markup except bold, italic and underline.
+// markupText escapes text for WebVTT and removes all markup except bold, italic and underline. It removes blank lines
+// too, at which browsers and FFmpeg would stop reading.
 func markupText(text string) string {
 	text = styles.ReplaceAllString(marks.Replace(lineBreak.ReplaceAllString(text, "\n")), "")
 	text = tags.ReplaceAllStringFunc(text, func(tag string) string {
@@ -177,7 +191,15 @@ func markupText(text string) string {
 		}
 		return "\x03" + name + "\x02"
 	})
-	return strings.TrimSpace(escaped.Replace(unescaped.Replace(text)))
+	text = reference.ReplaceAllStringFunc(text, func(ref string) string { return marks.Replace(lineBreaks.Replace(html.UnescapeString(ref))) })
+
+	var lines []string
+	for line := range strings.Lines(escaped.Replace(text)) {
+		if !isBlank(line) {
+			lines = append(lines, strings.TrimSpace(line))
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // marks removes the control characters that [markupText] uses as placeholders for tag delimiters.
