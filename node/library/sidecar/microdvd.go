@@ -14,6 +14,7 @@ var (
 	microDVD  = regexp.MustCompile(`^\s*\{(\d{1,8})\}\s*\{(\d{0,8})\}(.*)$`)
 	mpl2      = regexp.MustCompile(`^\s*\[(\d{1,8})\]\s*\[(\d{0,8})\](.*)$`)
 	plainTime = regexp.MustCompile(`^\s*(\d{1,2}):(\d\d):(\d\d)(?:[.,]\d+)?[:=,]\s*([^\d\s].*)$`)
+	tmPlayer  = regexp.MustCompile(`^\s*(\d{1,2}):(\d\d):(\d\d)(?:[.,]\d+)?[:=,]\s*(.*)$`) // too lenient to detect the format
 	rateLine  = regexp.MustCompile(`^\s*(\d{1,3}(?:[.,]\d{1,6})?)`)
 	codes     = regexp.MustCompile(`\{([a-zA-Z]):([^{}]*)\}`)
 )
@@ -24,11 +25,8 @@ func parseMicroDVD(lines []string, rate float64) (cues []cue) {
 	if rate <= 0 {
 		rate = defaultFrameRate
 	}
-	for _, line := range lines {
+	for _, line := range joinWrapped(lines, microDVD) {
 		m := microDVD.FindStringSubmatch(line)
-		if m == nil {
-			continue
-		}
 		if len(cues) == 0 && m[1] == m[2] {
 			if told := rateLine.FindStringSubmatch(m[3]); told != nil {
 				if n, _ := strconv.ParseFloat(strings.Replace(told[1], ",", ".", 1), 64); n >= 5 && n <= 240 {
@@ -44,6 +42,24 @@ func parseMicroDVD(lines []string, rate float64) (cues []cue) {
 		cues = append(cues, cue{from: at(m[1]), to: at(m[2]), text: cueText(codesToTags(m[3]))})
 	}
 	return cues
+}
+
+// joinWrapped returns the lines that match cueLine. Each takes in the words directly below it, which an editor has wrapped.
+func joinWrapped(lines []string, cueLine *regexp.Regexp) (joined []string) {
+	continues := func(line string) bool {
+		return hasLetters(line) && !cueLine.MatchString(line) && !strings.ContainsAny(line[:1], "{[")
+	}
+	for i, line := range lines {
+		if !cueLine.MatchString(line) {
+			continue
+		}
+		end := i + 1
+		for end < len(lines) && continues(lines[end]) {
+			end++
+		}
+		joined = append(joined, strings.Join(lines[i:end], "|"))
+	}
+	return joined
 }
 
 // codesToTags converts MicroDVD style codes to tags: {y:i} applies to one line, {Y:i} to all.
@@ -86,11 +102,8 @@ func styled(tags, text string) string {
 // parseMPL2 parses MPL2, whose times are tenths of a second: [25][50]Text|/line in italics.
 func parseMPL2(lines []string) (cues []cue) {
 	const tenth = 100
-	for _, line := range lines {
+	for _, line := range joinWrapped(lines, mpl2) {
 		m := mpl2.FindStringSubmatch(line)
-		if m == nil {
-			continue
-		}
 		texts := strings.Split(m[3], "|")
 		for i, text := range texts {
 			if rest, slanted := strings.CutPrefix(text, "/"); slanted {
@@ -106,10 +119,9 @@ func parseMPL2(lines []string) (cues []cue) {
 
 // parseTMPlayer parses TMPlayer, which has only start times: 00:01:02:Text|second line.
 func parseTMPlayer(lines []string) (cues []cue) {
-	for _, line := range lines {
-		if m := plainTime.FindStringSubmatch(line); m != nil {
-			cues = append(cues, cue{from: milliseconds([]string{m[1], m[2], m[3], "0"}), text: cueText(strings.ReplaceAll(m[4], "|", "\n"))})
-		}
+	for _, line := range joinWrapped(lines, tmPlayer) {
+		m := tmPlayer.FindStringSubmatch(line)
+		cues = append(cues, cue{from: milliseconds([]string{m[1], m[2], m[3], "0"}), text: cueText(strings.ReplaceAll(m[4], "|", "\n"))})
 	}
 	return cues
 }
