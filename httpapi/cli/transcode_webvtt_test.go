@@ -61,3 +61,19 @@ func TestWebVTTTrackFromMkvmergeKeepsItsCues(t *testing.T) {
 		wantYouTubeCaptions(t, r, "merged.mkv")
 	})
 }
+
+func TestWebVTTTrackInWebMKeepsItsCues(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		layYouTubeFilm(t, r)
+		unplaced := strings.ReplaceAll(youTubeCaptions, " align:start position:0%", "")
+		lays(t, r.at("film.en.vtt"), []byte(unplaced+"&lt;music&gt;\n"))
+		lays(t, r.at("film.webm"), mediatest.Read(t, ffmpegtest.Make(t, "film.webm", "-i", r.at("film.mkv"), "-i", r.at("film.en.vtt"), "-c", "copy")))
+
+		job := r.transcodeJob("film.webm", "out.mkv")
+		got := string(r.ffmpegOutput("out.mkv", "-map 0:s -f srt"))
+		if !strings.Contains(got, "good morning") || !strings.Contains(got, "music>") || len(job.Flaws) > 0 {
+			t.Errorf("got %q with the flaws %v, want all text and no flaws", got, job.Flaws)
+		}
+	})
+}

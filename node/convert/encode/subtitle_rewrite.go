@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"html"
 	"os"
 	"path/filepath"
 	"slices"
@@ -82,6 +81,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 		placed := slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return c.Place != "" })
 		differs := sub.IsCaptions() || sub.IsOwnText() || len(cues) < len(tracks[sub.Index]) ||
 			slices.ContainsFunc(tracks[sub.Index], func(s subtitle.Cue) bool { return s.Drawn })
+		differs = differs || sub.Codec == "webvtt" // FFmpeg keeps blank lines, at which players of SubRip stop reading
 		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return a.overruns(c.From.Seconds(), c.To.Seconds()) })
 		cues = a.cuesInRange(cues, sub)
 		if sub.Encoder == "mov_text" {
@@ -135,7 +135,7 @@ func writeCues(path, encoder string, cues []subtitles.Cue) error {
 	case "mov_text":
 		return os.WriteFile(path, []byte(subtitles.SubRip(cues, subtitles.ASSText)), 0o600)
 	}
-	return os.WriteFile(path, []byte(subtitles.SubRip(cues, html.UnescapeString)), 0o600)
+	return os.WriteFile(path, []byte(subtitles.SubRip(cues, subtitle.SubRipText)), 0o600)
 }
 
 // cuesInRange returns the cues inside the requested range, on the clock of the other input.

@@ -33,6 +33,7 @@ type blockTrack struct {
 	media.TrackTimes
 	number      uint64
 	opus        bool
+	webVTT      bool    // as WebM stores it
 	timed       bool    // its header has the duration of a frame
 	laced       int     // frames in the last block
 	frame       float64 // seconds; 0: unknown
@@ -125,6 +126,7 @@ func (w *blockWalk) addTrack(entry []byte) bool {
 			t.Type = trackTypes[binio.Uint(e.body)]
 		case codec:
 			t.opus = string(e.body) == "A_OPUS"
+			t.webVTT = bytes.HasPrefix(e.body, []byte("D_WEBVTT/"))
 		case idDefaultDuration:
 			t.timed = true
 		}
@@ -160,7 +162,7 @@ func (w *blockWalk) addBlock(b []byte) bool {
 			t.frame = float64(xiph.OpusPacketSamples(data)) / 48000
 		}
 		t.add(at, frames)
-		if t.Type == "subtitle" {
+		if t.Type == "subtitle" && !(t.webVTT && isBlankCue(data)) {
 			t.AddCue(at, 0)
 			t.Styled = t.Styled || bytes.Contains(data, []byte(`{\`)) || bytes.Contains(bytes.ToLower(data), []byte("<font"))
 			w.cue = &t.Cues[len(t.Cues)-1]

@@ -1,6 +1,7 @@
 package matroska
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 	"strings"
@@ -16,6 +17,12 @@ const (
 	idMore       = 0xa6
 	idAdditional = 0xa5
 )
+
+// isBlankCue reports whether a block of WebM has no text after its lines for the identifier and the settings.
+func isBlankCue(data []byte) bool {
+	lines := bytes.SplitN(data, []byte("\n"), 3)
+	return len(lines) == 3 && len(bytes.TrimSpace(lines[2])) == 0
+}
 
 // WebVTTCues returns the subtitles of the S_TEXT/WEBVTT track with a stream index, up to the first damage or a limit of
 // bytes. Their texts have the markup of WebVTT. The error is a read error.
