@@ -121,12 +121,13 @@ var mayImport = map[string][]string{
 	"node/convert/note":   {},
 	"node/convert/spec":   {"node/ffmpeg", "node/media"},
 	"node/convert/plan":   {"node/convert/spec", "node/convert/note", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/check":  {"node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
+	"node/convert/damage": {"node/convert/note", "node/ffmpeg", "node/media"},
+	"node/convert/check":  {"node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
 	"node/convert/proof":  {"node/ffmpeg", "node/media"},
-	"node/convert/encode": {"node/convert/proof", "node/convert/check", "node/convert/plan", "node/convert/spec", "node/convert/note",
+	"node/convert/encode": {"node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/worker": {"node/rules", "node/convert/proof", // for the verdict on a replacement
-		"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"httpapi/api", // for the form of a dry run
 		"node/library/sidecar", // for subtitle files

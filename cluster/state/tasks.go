@@ -92,6 +92,8 @@ type Task struct {
 	Awaits int64 `json:"awaits,omitempty"` // bytes of an [EarlyInput] that must have arrived
 
 	Scenes []Scene `json:"scenes,omitempty"` // of a finished segment
+
+	Damage []DamagedSpot `json:"damage,omitempty"` // that a finished part has found in the input
 }
 
 // A Usage is the resource usage of an attempt.
@@ -280,9 +282,21 @@ type FinishTask struct {
 	Faulty []NodeID `json:"faulty,omitempty"` // nodes that made wrong pictures for this task; see [Node].Faulty
 
 	Scenes []Scene `json:"scenes,omitempty"` // of a segment; since [FilmLevel]
+
+	Damage []DamagedSpot `json:"damage,omitempty"` // of a part; since [PreserveLevel]
+}
+
+// A DamagedSpot is a damaged part of a job's input, in seconds.
+type DamagedSpot struct {
+	From    float64 `json:"from"`
+	To      float64 `json:"to"`
+	Missing float64 `json:"missing,omitempty"`
 }
 
 func (c FinishTask) level() int {
+	if len(c.Damage) > 0 {
+		return PreserveLevel
+	}
 	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil || len(c.Scenes) > 0 || c.Measured.Score != 0 {
 		return FilmLevel
 	}
@@ -307,6 +321,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	j.addNotes(c.Notes, c.NoteDetails)
 	done := k.with(func(k *Task) {
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log, k.Scenes = Finished, c.Began, c.At, c.Usage, c.Log, c.Scenes
+		k.Damage = c.Damage
 		if k.Measured = c.Measured; !k.Kind.Measures() {
 			k.Output = &c.Output
 		}

@@ -78,7 +78,7 @@ func runFed(ctx context.Context, feederArgs []string, c child) (outcome, error) 
 		return outcome{}, fmt.Errorf("%w %s: %w", errStart, c.path, err)
 	}
 	feeder := c
-	feeder.args, feeder.stdout, feeder.alive, feeder.usesGPU = feederArgs, to, nil, false
+	feeder.args, feeder.stdout, feeder.stderr, feeder.alive, feeder.usesGPU = feederArgs, to, nil, nil, false
 	c.stdin = from
 	feeding, stop := context.WithCancel(ctx)
 	var fed outcome

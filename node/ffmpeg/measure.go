@@ -48,7 +48,7 @@ func mainTracks(info media.Info) (tracks []media.Stream) {
 	return tracks
 }
 
-// measureInput sets the duration in info, if it can be measured. clean reports that FFmpeg had no complaint.
+// measureInput sets the duration in info, if it can be measured. clean reports that FFmpeg saw no damage.
 func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *media.Info) (clean bool, _ error) {
 	var last Progress
 	limits := r.ReadLimits(info.Size, Quick)
@@ -92,7 +92,7 @@ func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *
 	if film != nil && film.FPS == 0 {
 		film.FPS = float64(last.Frame) / last.OutTime
 	}
-	return unusedStreamLines.ReplaceAllString(res.stderr, "") == "", nil
+	return !ShowsDamage(res.stderr, p.Info), nil
 }
 
 // measureRate replaces a suspicious frame rate with that of the first packets. It returns only errors of this node or of ctx.

@@ -24,6 +24,8 @@ type Result struct {
 	CPU     time.Duration // of all threads together
 	PeakRSS int64         // most memory at once in bytes, 0 where unknown
 	Log     string        // ffmpeg's error messages, without paths; usually empty
+
+	Complained bool // see [Complains]; that includes the messages that Log has no room for
 }
 
 // An Invocation describes one ffmpeg run that writes or analyses a file.
@@ -37,6 +39,7 @@ type Invocation struct {
 	urgency        Urgency
 	stream         io.ReadCloser // see [Params]
 	film           media.Stream  // of the input
+	input          media.Info
 	Reserved, Peak uint64        // bytes that the encoder reserves in addition, and that the run is expected to use
 	Spent          time.Duration // wall time used by earlier children of this conversion
 	MaxBytes       int64
@@ -67,6 +70,7 @@ func (r *Runner) NewInvocation(p Params, args []string) Invocation {
 		urgency:    p.Urgency,
 		stream:     p.Stream,
 		film:       film,
+		input:      p.Info,
 		MaxBytes:   p.MaxBytes,
 		MaxSeconds: p.MaxSeconds,
 	}
@@ -121,6 +125,14 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		}
 		return runFed(ctx, r.tools.dialect.translate(withBitmapGraph(m.Feeder)), c)
 	}
+	complained := false
+	var stderrs io.Writer = &RowWriter{Take: func(line []string) error {
+		complained = complained || Complains(line[0], m.input)
+		return nil
+	}}
+	if m.Stderr != nil {
+		stderrs = io.MultiWriter(stderrs, m.Stderr)
+	}
 	res, err := run(child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
@@ -130,7 +142,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		reads:   m.Inputs,
 		usesGPU: m.UsesGPU,
 		stdout:  reader,
-		stderr:  m.Stderr,
+		stderr:  stderrs,
 		alive:   reader.advance.Load,
 		limits:  limits,
 	})
@@ -143,12 +155,13 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		said.stderr = unusedStreamLines.ReplaceAllString(said.stderr, "")
 	}
 	report := Result{
-		OutTime: reader.last.OutTime,
-		Frames:  reader.last.Frame,
-		Wall:    res.wall,
-		CPU:     res.cpu,
-		PeakRSS: res.peakRSS,
-		Log:     LogText(said.stderr, append(slices.Clone(m.Inputs), m.Output)...),
+		OutTime:    reader.last.OutTime,
+		Frames:     reader.last.Frame,
+		Wall:       res.wall,
+		CPU:        res.cpu,
+		PeakRSS:    res.peakRSS,
+		Log:        LogText(said.stderr, append(slices.Clone(m.Inputs), m.Output)...),
+		Complained: complained || Complains(res.stderr, m.input), // the second has the lines of a feeder
 	}
 	switch {
 	case err != nil:

@@ -34,10 +34,11 @@ func (r *Runner) skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err 
 	return info, ok && !r.doubtsDuration(info), err
 }
 
-// complete calls [mediafile.AddMissingTags] and recovers from panics.
+// complete adds what FFmpeg does not report, and recovers from panics.
 func (r *Runner) complete(f io.ReaderAt, size int64, info *media.Info) {
 	defer r.RecoverParser()
 	mediafile.AddMissingTags(f, size, info)
+	mediafile.AddEnding(f, size, info)
 }
 
 // completeFile calls [Runner.complete] on the file at path, if it can be opened.

@@ -34,6 +34,15 @@ const (
 	asRGBOld = "mergeplanes=0x010200:gbrp16le"
 )
 
+// HoldFilter returns the bitstream filter that makes the last packet of a track last until a second. ticks is the muxer's
+// number per second, because before version 6.1 such filters get its timestamps, but another time base.
+func HoldFilter(until float64, ticks int) string {
+	return fmt.Sprintf(`%sif(eq(NEXT_DTS\,NOPTS)\,max(DURATION\,%s*(%d+0*TB)-PTS)\,DURATION)`, ShortenFilter, Number(Micro(until)), ticks)
+}
+
+// muxerTicks matches the ticks in a [HoldFilter].
+var muxerTicks = regexp.MustCompile(`\*\(\d+\+0\*TB\)`)
+
 // A dialect records which option names an ffmpeg understands. No spelling works everywhere: version
 // 9 has neither -vsync nor the time base -1, and 4.4 has only those.
 type dialect struct {
@@ -104,6 +113,9 @@ func (d dialect) translate(args []string) []string {
 			if before, _, ok := strings.Cut(arg, ShortenFilter); ok && i > 0 && strings.HasPrefix(args[i-1], "-bsf") {
 				args[i] = before + "null"
 			}
+		}
+		if d.useDemux {
+			args[i] = muxerTicks.ReplaceAllString(args[i], "/TB")
 		}
 		switch {
 		case arg == FPSModeFlag && d.useVsync:

@@ -197,6 +197,11 @@ func (i *Info) MainVideo() *Stream {
 	return &i.Streams[slices.IndexFunc(i.Streams, func(s Stream) bool { return s.Index == film.Index })]
 }
 
+// DeclaresItsSize reports whether the file says how many bytes it has, so that its demuxer notices if it was cut off.
+func (i Info) DeclaresItsSize() bool {
+	return (i.Container == MOV || i.Container == Matroska || i.Container == WebM) && !i.Main().OpenEnded
+}
+
 // HasSubtitles reports whether the recording has a subtitle track.
 func (i Info) HasSubtitles() bool {
 	return slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Type == "subtitle" && s.Unused == "" })

@@ -13,6 +13,9 @@ type Traits struct {
 	Spliced   bool   `json:"spliced,omitempty"`   // of the main track: FFmpeg can read it only after its pieces were joined
 	Outlasted bool   `json:"outlasted,omitempty"` // of the main track: subtitles, data or chapters go on after the recording ends
 
+	// Of the main track: the file does not say how many bytes it has, so only its duration can show that it was cut off.
+	OpenEnded bool `json:"open_ended,omitempty"`
+
 	// Video.
 	Projection     string     `json:"projection,omitempty"` // of 360° video, such as [Equirectangular]
 	Sphere         Sphere     `json:"sphere,omitzero"`      // details of the projection; they change with the frame size
@@ -25,6 +28,8 @@ type Traits struct {
 
 	WrongRate bool   `json:"wrong_rate,omitempty"` // a header states a clock as the frame rate, and FFmpeg believes it
 	Crop      [4]int `json:"crop,omitzero"`        // pixels that the container hides at the top, bottom, left and right, before rotation
+
+	HeldUntil float64 `json:"held_until,omitempty"` // the second at which the last frame ends, if it is shown much longer than the others
 
 	// Audio.
 

@@ -94,6 +94,9 @@ func (a Assembly) mismatch(rest, out ffmpeg.Timing) string {
 		}
 		end = max(end, want.Seconds(want.End)-a.Shift)
 	}
+	if film := a.Tracks.Film(); film != nil && film.HeldUntil != 0 {
+		end = max(end, min(out.Length, film.HeldUntil))
+	}
 	const slack = 0.5
 	if out.Length < end-slack || out.Length > end+slack+film.Seconds(film.End-film.Times[len(film.Times)-1]) {
 		return fmt.Sprintf("it is %.2f s long instead of %.2f s", out.Length, end)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"malla/node/convert/damage"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
@@ -23,8 +24,9 @@ type Comparison struct {
 	Joined   bool    // the output was assembled from segments
 	NonVideo bool    // the output has everything but the video, and only its times are known
 
-	Run     ffmpeg.Result // that wrote the output
-	Lowered float64       // decibels by which it lowered the audio
+	Run     ffmpeg.Result   // that wrote the output
+	Damage  damage.Findings // in the input, if there was a reason to look for it
+	Lowered float64         // decibels by which it lowered the audio
 }
 
 // Judge returns notes about the differences. The error is [ffmpeg.ErrBadOutput] if the output is of no use, or if
@@ -44,17 +46,19 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 			err = cmp.Or(checkEditList(c.Plan, c.Out.Info, copied, c.Run.Frames), Output(c.Plan, c.Out.Info))
 		}
 		if !strict && errors.Is(err, ffmpeg.ErrShort) {
-			notes, short, err = []note.Note{c.EndNote(c.Plan.Duration())}, true, nil // a damaged input is converted as far as possible
+			short, err = true, nil // a damaged input is converted as far as possible
 		}
 		if err != nil {
 			return nil, err
 		}
+		notes = c.damageNotes(short)
+		short = short && len(notes) > 0
 		notes = append(notes, c.differences()...)
 	}
 	if c.Lowered > 0 {
 		notes = append(notes, note.VolumeLowered.With(note.Decimal(c.Lowered, 1)))
 	}
-	damaged := c.Run.Log != ""
+	damaged := c.Run.Complained || len(c.Damage.Spots) > 0
 	for _, f := range c.flaws() {
 		bad := &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The output does not match the input. " + f.note.Text, Log: c.Run.Log}
 		switch {
@@ -67,15 +71,6 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 		}
 	}
 	return notes, nil
-}
-
-// EndNote returns the note for an output that should have had so many seconds. Only complaints about the packets show damage.
-func (c Comparison) EndNote(want float64) note.Note {
-	kind := note.EndsBeforeHeader
-	if c.Run.Log != "" {
-		kind = note.EndsEarly
-	}
-	return kind.With(note.Decimal(c.Out.Duration, 1), note.Decimal(want, 1))
 }
 
 // withEmptySounds returns the output's streams, in which an empty audio track counts as present if

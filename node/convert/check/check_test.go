@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/node/convert/damage"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -55,8 +56,16 @@ func TestCheckJudgesEachDifference(t *testing.T) {
 		{"a timestamp is damaged", "", func(c *Comparison) { c.In.Times[1].End, c.In.Times[1].Longest = 9060, 9000 }, false, ""},
 		{"a track is empty", "", func(c *Comparison) { c.Out.Times[2] = media.TrackTimes{} }, true, "ends at 0.0 s"},
 		{"the picture stops", "", func(c *Comparison) { c.Out.Times[0].End = 30 }, false, "The video track ends at 30.0 s"},
-		{"the file is truncated", "File ended prematurely", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, "ends at 6.0 s of 60.0 s"},
-		{"the header says more", "", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, "ends at 6.0 s, but the file's header says 60.0 s"},
+		{"the file is truncated", "File ended prematurely", func(c *Comparison) {
+			c.In.Times, c.Out.Duration, c.Damage = nil, 6, damage.Findings{End: 6, EndsBadly: true}
+		}, false, "ends at 6.0 s of 60.0 s"},
+		{"the last second is cut off", "File ended prematurely", func(c *Comparison) {
+			c.In.Times, c.Out.Duration, c.Damage = nil, 59.2, damage.Findings{End: 59.2, EndsBadly: true}
+		}, false, "ends at 59.2 s of 60.0 s"},
+		{"the header of a whole file says more", "", func(c *Comparison) { c.In.Times, c.Out.Duration = nil, 6 }, false, ""},
+		{"the header of an unfinished file says more", "", func(c *Comparison) {
+			c.In.Times, c.Out.Duration, c.Plan.Input.Streams[0].OpenEnded = nil, 6, true
+		}, false, "ends at 6.0 s, but the file's header says 60.0 s"},
 		{"a copy has gaps", "", func(c *Comparison) {
 			c.Kept[1].Action, c.Kept[2].Action, c.Out.Times[1].Drift = plan.Copy, plan.Copy, 2
 		}, true, "gaps"},
@@ -76,7 +85,7 @@ func TestCheckJudgesEachDifference(t *testing.T) {
 	} {
 		c := faithful(spec.Options{})
 		row.change(&c)
-		c.Run.Log = row.log
+		c.Run.Complained = row.log != ""
 		found, err := c.Judge()
 		notes := note.Texts(append(found, c.TagNotes(nil)...))
 		if err != nil {

@@ -17,6 +17,7 @@ func outputArgs(a attempt) []string {
 	args = append(args, subtitleInputs(a)...)
 	args = append(args, joinedInputs(a)...)
 	args = append(args, videoStreamArgs(a)...)
+	args = append(args, a.holdArgs(0)...)
 	args = append(args, nonVideoArgs(a)...)
 	args = append(args, "-dn", "-threads", strconv.Itoa(a.encoderThreads(a.Threads)))
 	args = append(args, boundArgs(a)...)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"malla/node/convert/damage"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -91,6 +92,7 @@ type Join struct {
 	Segments []media.Segment // in order, without gaps
 	Parts    []string        // absolute path of each segment's file
 	Rest     string          // absolute path of the output of [Encoder.Audio]
+	Damage   []damage.Spot   // from the reports of all these
 }
 
 func (j Join) check(x media.Index) error {
@@ -156,6 +158,7 @@ func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
 	}
 	args = append(args, "-c", "copy", "-map_metadata", "1", "-map_chapters", "1", "-dn", "-disposition:v:0", ffmpeg.Disposition(film))
 	args = append(args, colorArgs(a.plan.Video.Color())...)
+	args = append(args, a.holdArgs(float64(rest.shift)/1e6)...)
 	args = append(args, subtitleFlagArgs(a)...)
 	args = append(args, joinedCover(a)...)
 	if a.Info.Container != media.MOV { // tags of the segments' container that the original did not have

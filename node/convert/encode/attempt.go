@@ -32,6 +32,7 @@ type attempt struct {
 	times         []media.TrackTimes  // by stream index; may be nil
 	subtitleFiles map[int]string      // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
 	joined        map[int]joinedSound // stream index -> the encoded track; see [Encoder.joinSounds]
+	damage        *damageSearch       // nil: this attempt does not look for damage
 	fed           bool                // the audio changes its format, so it comes from a feeder
 
 	// The current pass, and what earlier ones have measured.

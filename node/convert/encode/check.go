@@ -32,6 +32,9 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 		return err
 	}
 	report.Checking = c.In.Took + c.Out.Took
+	if c.Damage, err = e.findDamage(ctx, a, c, report); err != nil {
+		return err
+	}
 	if c, err = e.withTrueLength(ctx, a, c, report); err != nil {
 		return err
 	}
@@ -46,7 +49,8 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 // output is then judged by the packets.
 func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Comparison, report *Report) (check.Comparison, error) {
 	mismatch := check.Length(c.Plan, c.Out.Info)
-	if mismatch == nil || c.Joined || c.NonVideo || c.Run.Log != "" {
+	explained := errors.Is(mismatch, ffmpeg.ErrShort) && (c.Damage.EndsBadly || len(c.Damage.Spots) > 0)
+	if mismatch == nil || explained || c.Joined || c.NonVideo {
 		return c, nil
 	}
 	measured, clean, err := e.runner.Remeasure(ctx, a.Params)
@@ -55,7 +59,7 @@ func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Compari
 		return c, err
 	}
 	if errors.Is(mismatch, ffmpeg.ErrShort) {
-		report.Notes = append(report.Notes, c.EndNote(c.Plan.Duration()))
+		report.Notes = append(report.Notes, c.HeaderNotes()...)
 	}
 	c.Plan, c.In.Info = p, measured
 	return c, nil
@@ -70,6 +74,7 @@ func (e *Encoder) checkJoined(ctx context.Context, a attempt, j Join, report *Re
 		return err
 	}
 	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: rest.TagNames}, Joined: true}
+	c.Damage.Spots = j.Damage
 	return e.check(ctx, a, c, report)
 }
 

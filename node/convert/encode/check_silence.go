@@ -60,9 +60,9 @@ func (e *Encoder) checkSilence(ctx context.Context, a attempt, report *Report) e
 		const pattern = 3 // silences; fewer may be gaps that the recording makes up for with overlaps
 		switch repeats, untimed := made[i].Silences >= original[i].Silences+pattern, slices.Contains(a.Findings.Untimed, sounds[i].Index); {
 		case err != nil || seconds == 0:
-		case report.Log == "" && repeats && !untimed:
+		case !report.Complained && repeats && !untimed:
 			return &silenceError{bad, sounds[i].Index}
-		case report.Log == "" && (untimed || seconds > original[i].Loud/2):
+		case !report.Complained && (untimed || seconds > original[i].Loud/2):
 			return bad
 		default:
 			report.Notes = append(report.Notes, n)

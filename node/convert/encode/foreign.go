@@ -35,6 +35,11 @@ func (e *Encoder) CheckSegment(ctx context.Context, t Task, x media.Index, s med
 		return err
 	}
 	report.Frames = int64(len(made.Times))
+	if report.Complained || ffmpeg.Complains(report.Log, a.Info) { // older releases send only the log
+		if err := e.findSegmentDamage(ctx, a, x, s, report); err != nil {
+			return err
+		}
+	}
 	defer os.Remove(a.extractFile())
 	if a, err = a.withExtract(ctx, x, s); err != nil {
 		return err
@@ -70,6 +75,9 @@ func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) er
 	}
 	a.Info, _ = withAudioTimes(a.plan, c.In)
 	a, c.In.Info, c.Run.Frames = a.planned(), a.Info, report.Frames
+	if c.Damage, err = e.findForeignDamage(ctx, a, c, report); err != nil {
+		return err
+	}
 	notes, err := a.judgeForeign(c)
 	if err != nil { // it may have fallen back to encoding
 		a.Request = a.Request.WithoutCopying()
@@ -85,8 +93,8 @@ func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) er
 func (a attempt) judgeForeign(c check.Comparison) ([]note.Note, error) {
 	c.Plan, c.Kept = a.plan, a.tracks.AsEncoded("audio") // any track may have been mended
 	notes, err := c.Judge()
-	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Code == note.EndsBeforeHeader.With().Code }); i >= 0 {
-		return nil, &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: notes[i].Text}
+	if short := check.Length(c.Plan, c.Out.Info); err == nil && short != nil {
+		return nil, &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: short.Error()}
 	}
 	// The input may have more channels after its start, which only the encoder has seen.
 	return slices.DeleteFunc(notes, func(n note.Note) bool { return n.Code == note.ChannelsAdded.With().Code }), err

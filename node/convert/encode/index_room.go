@@ -48,3 +48,6 @@ func (a attempt) withIndexRoom(args []string) []string {
 	}
 	return slices.Concat(args[:at-1], []string{"-moov_size", strconv.FormatInt(a.room, 10)}, args[at+1:])
 }
+
+// roomTooSmall is part of FFmpeg's message about an index that does not fit its room.
+const roomTooSmall = "reserved_moov_size"

@@ -153,6 +153,7 @@ func (p *passes) pass(ctx context.Context, a attempt, m ffmpeg.Invocation, place
 	p.report.CPU += report.CPU
 	p.report.PeakRSS = max(p.report.PeakRSS, report.PeakRSS)
 	p.report.OutTime, p.report.Frames, p.report.Log = report.OutTime, report.Frames, report.Log
+	p.report.Complained = report.Complained
 	return stderr, err
 }
 

@@ -3,6 +3,7 @@ package encode
 import (
 	"time"
 
+	"malla/node/convert/damage"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -17,6 +18,8 @@ type Report struct {
 	Copied  spec.Copying // what was not encoded
 	Lowered float64      // decibels by which audio above full scale was lowered
 	Output  media.Info   // probe result of a complete output
+
+	Damage []damage.Spot // in the input; only a complete output has notes about it
 
 	JoinedSounds int // audio tracks that were joined from [Task.Sounds]
 

@@ -143,6 +143,7 @@ func (w *sceneWork) encodeScene(ctx context.Context, scene media.Segment, path s
 	}
 	w.search.Finish(best.CRF)
 	w.report.Notes, w.report.Log = note.Add(w.report.Notes, kept.Notes...), ffmpeg.LogText(strings.TrimSpace(w.report.Log+"\n"+kept.Log))
+	w.report.Complained = w.report.Complained || kept.Complained
 	w.done.Fraction, w.done.OutTime = w.done.Fraction+share, w.done.OutTime+plan.SecondsOf(w.index, scene)
 	w.report.OutTime = w.done.OutTime
 	return best, nil

@@ -46,6 +46,9 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if report.Notes = note.Add(report.Notes, notes...); err == nil && !a.Trial && !a.Foreign {
 		err = e.checkLook(ctx, a, x, s, &report)
 	}
+	if err == nil && !a.Trial && !a.Foreign && report.Complained {
+		err = e.findSegmentDamage(ctx, a, x, s, &report)
+	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
 		if told.Crashed {

@@ -117,7 +117,7 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 	switch {
 	case err != nil:
 		return result, err
-	case result.Log != "": // the check of the whole track must know of damage
+	case result.Complained: // the check of the whole track must know of damage
 		return result, fmt.Errorf("%w: %s", errNoPiece, result.Log)
 	}
 	return result, writeSoundFile(a.Output, dir, piece, a.soundSettings(sounds[at]))

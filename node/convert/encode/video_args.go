@@ -231,3 +231,21 @@ func colorArgs(c media.Color) []string {
 	}
 	return args
 }
+
+// holdArgs returns the arguments that show the last frame of an encoded video as long as the input does. Encoders give it the
+// usual duration. shift is the seconds that have been added to the timestamps.
+func (a attempt) holdArgs(shift float64) []string {
+	film := a.tracks.Film()
+	if film == nil || film.HeldUntil == 0 || a.tracks.Copied().Film || a.plan.Video.FPS != 0 {
+		return nil
+	}
+
+	const movTicks = 90_000
+	switch end := a.plan.Trimmed(film.HeldUntil-a.Info.StartTime()) + shift; a.plan.Format.Container {
+	case media.MOV:
+		return []string{"-video_track_timescale", strconv.Itoa(movTicks), "-bsf:v:0", ffmpeg.HoldFilter(end, movTicks)}
+	case media.Matroska, media.WebM:
+		return []string{"-bsf:v:0", ffmpeg.HoldFilter(end, 1000)}
+	}
+	return nil
+}

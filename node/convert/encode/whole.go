@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 
 	"malla/node/convert/check"
 	"malla/node/convert/note"
@@ -56,6 +57,7 @@ func (e *Encoder) encode(ctx context.Context, a attempt, progress func(ffmpeg.Pr
 	if a, err = e.withBurnText(ctx, a); err != nil {
 		return Report{}, err
 	}
+	a.damage = &damageSearch{}
 	rising := &risingProgress{to: progress}
 	report, err := e.convertWithFallback(ctx, a, rising.report)
 	if err != nil {
@@ -127,7 +129,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		if err == nil {
 			err = e.checkSilence(ctx, tried, &report)
 		}
-		if a.room > 0 && (err != nil || report.Log != "") && ctx.Err() == nil { // FFmpeg may only log that the room was too small
+		if a.room > 0 && (err != nil || strings.Contains(report.Log, roomTooSmall)) && ctx.Err() == nil { // FFmpeg may only log that the room was too small
 			a.room, roomy = 0, false
 			continue
 		}

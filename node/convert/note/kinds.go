@@ -138,3 +138,10 @@ var (
 	ChannelsMissing  = flaw("channels_missing", "{track} has {got} of {want} channels.")
 	CuesMissing      = flaw("cues_missing", "{track} lacks {count} of its {total} entries.")
 )
+
+// Damage in the input. The argument at is a time such as 12:31, or a range such as 12:31-12:50.
+var (
+	PartMissing    = flaw("part_missing", "The file is damaged: {seconds} s are missing at {at}.")
+	DecodingErrors = flaw("decoding_errors", "The file is damaged: it has errors at {at}.")
+	MoreDamage     = flaw("more_damage", "The file is damaged in {places} more places up to {at}, where {seconds} s are missing.")
+)

@@ -54,7 +54,7 @@ func TestNotesNameWhatIsLost(t *testing.T) {
 
 func TestNotesCoverEveryFieldOfAStream(t *testing.T) {
 	covered := strings.Fields(strings.Join([]string{
-		"Index Variant Type Cover Traits Unused Merged Programme Spliced Outlasted", // which streams are compared
+		"Index Variant Type Cover Traits Unused Merged Programme Spliced Outlasted OpenEnded HeldUntil", // which streams are compared
 		"Start Duration FPS",       // the check compares the times
 		"BitRate",                  // follows from the options
 		"Mirrored Interlaced",      // applied to the pixels; see fieldNotes

@@ -11,22 +11,22 @@ import (
 
 func TestPurposesAreAsks(t *testing.T) {
 	rows := []struct{ name, raw, format, recipe string }{
-		{"phone", ``, "mp4", "v7 mp4 libx264 crf=23 preset=medium aac bitrate=128k profile=main resolution=720p channels=2"},
-		{"Web", `{}`, "mp4", "v7 mp4 libx264 crf=23 preset=medium aac bitrate=160k resolution=1080p channels=2"},
-		{"web-open", ``, "webm", "v7 webm libvpx-vp9 crf=31 preset=veryfast libopus bitrate=128k resolution=1080p channels=2"},
-		{"small", ``, "mp4", "v7 mp4 libx264 crf=28 preset=medium aac bitrate=64k resolution=480p channels=2"},
-		{"lossless", ``, "mkv", "v7 mkv ffv1 flac"},
-		{"podcast", ``, "mp3", "v7 mp3 libmp3lame bitrate=96k channels=2 loudness=-16"},
-		{"music-archive", ``, "flac", "v7 flac flac compression=8"},
+		{"phone", ``, "mp4", "v8 mp4 libx264 crf=23 preset=medium aac bitrate=128k profile=main resolution=720p channels=2"},
+		{"Web", `{}`, "mp4", "v8 mp4 libx264 crf=23 preset=medium aac bitrate=160k resolution=1080p channels=2"},
+		{"web-open", ``, "webm", "v8 webm libvpx-vp9 crf=31 preset=veryfast libopus bitrate=128k resolution=1080p channels=2"},
+		{"small", ``, "mp4", "v8 mp4 libx264 crf=28 preset=medium aac bitrate=64k resolution=480p channels=2"},
+		{"lossless", ``, "mkv", "v8 mkv ffv1 flac"},
+		{"podcast", ``, "mp3", "v8 mp3 libmp3lame bitrate=96k channels=2 loudness=-16"},
+		{"music-archive", ``, "flac", "v8 flac flac compression=8"},
 		// What the user chose counts.
 		{"web", `{"crf": 20, "resolution": "720p", "from": 5}`, "mp4",
-			"v7 mp4 libx264 crf=20 preset=medium aac bitrate=160k resolution=720p channels=2 from=5"},
-		{"web", `{"size_mb": 25}`, "mp4", "v7 mp4 libx264 preset=medium aac bitrate=160k size_mb=25 resolution=1080p channels=2"},
-		{"web", `{"video_bitrate": "2M"}`, "mp4", "v7 mp4 libx264 preset=medium aac bitrate=160k video_bitrate=2000k resolution=1080p channels=2"},
-		{"phone", `{"video_codec": "mpeg4"}`, "mp4", "v7 mp4 mpeg4 aac bitrate=128k resolution=720p channels=2"},
-		{"phone", `{"crf": 0}`, "mp4", "v7 mp4 libx264 crf=0 preset=medium aac bitrate=128k resolution=720p channels=2"},
-		{"podcast", `{"size_mb": 20, "channels": 1}`, "mp3", "v7 mp3 libmp3lame size_mb=20 channels=1 loudness=-16"},
-		{"lossless", `{"video_codec": "libx264"}`, "mkv", "v7 mkv libx264 crf=23 preset=medium aac"},
+			"v8 mp4 libx264 crf=20 preset=medium aac bitrate=160k resolution=720p channels=2 from=5"},
+		{"web", `{"size_mb": 25}`, "mp4", "v8 mp4 libx264 preset=medium aac bitrate=160k size_mb=25 resolution=1080p channels=2"},
+		{"web", `{"video_bitrate": "2M"}`, "mp4", "v8 mp4 libx264 preset=medium aac bitrate=160k video_bitrate=2000k resolution=1080p channels=2"},
+		{"phone", `{"video_codec": "mpeg4"}`, "mp4", "v8 mp4 mpeg4 aac bitrate=128k resolution=720p channels=2"},
+		{"phone", `{"crf": 0}`, "mp4", "v8 mp4 libx264 crf=0 preset=medium aac bitrate=128k resolution=720p channels=2"},
+		{"podcast", `{"size_mb": 20, "channels": 1}`, "mp3", "v8 mp3 libmp3lame size_mb=20 channels=1 loudness=-16"},
+		{"lossless", `{"video_codec": "libx264"}`, "mkv", "v8 mkv libx264 crf=23 preset=medium aac"},
 	}
 	for _, row := range rows {
 		made, err := spec.ParseRequest(row.name, "", json.RawMessage(row.raw))
@@ -54,11 +54,11 @@ func TestPurposesAreAsks(t *testing.T) {
 
 func TestWishes(t *testing.T) {
 	for _, row := range []struct{ purpose, format, raw, recipe, problem string }{
-		{"", "MP4", ``, "v7 mp4 libx264 crf=23 preset=medium aac bitrate=128k", ""},
-		{"", "mp3", `{"bitrate": "96k"}`, "v7 mp3 libmp3lame bitrate=96k", ""},
-		{"phone", "mkv", ``, "v7 mkv libx264 crf=23 preset=medium aac bitrate=128k profile=main resolution=720p channels=2", ""},
-		{"phone", "webm", `{"crf": 40}`, "v7 webm libvpx-vp9 crf=40 preset=medium libopus bitrate=128k resolution=720p channels=2", ""},
-		{"music-archive", "wav", ``, "v7 wav pcm_s16le", ""},
+		{"", "MP4", ``, "v8 mp4 libx264 crf=23 preset=medium aac bitrate=128k", ""},
+		{"", "mp3", `{"bitrate": "96k"}`, "v8 mp3 libmp3lame bitrate=96k", ""},
+		{"phone", "mkv", ``, "v8 mkv libx264 crf=23 preset=medium aac bitrate=128k profile=main resolution=720p channels=2", ""},
+		{"phone", "webm", `{"crf": 40}`, "v8 webm libvpx-vp9 crf=40 preset=medium libopus bitrate=128k resolution=720p channels=2", ""},
+		{"music-archive", "wav", ``, "v8 wav pcm_s16le", ""},
 		{"", "", ``, "", "output_format: choose one of"},
 		{"", "txt", ``, "", "output_format: choose one of"},
 		{"lossless", "mp4", ``, "", "output_format: cannot be mp4 for the purpose lossless; omit it to get mkv"},

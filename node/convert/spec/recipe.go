@@ -10,7 +10,7 @@ import (
 
 // recipeVersion must change when the same settings start to produce visibly or audibly different
 // output. Different bytes alone do not count: they also vary with the number of threads.
-const recipeVersion = "7"
+const recipeVersion = "8"
 
 // Canonical returns the canonical text of a conversion, with defaults written out, so that equivalent
 // requests have the same text. The same input and recipe give the same content and quality, though

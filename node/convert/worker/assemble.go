@@ -12,6 +12,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/convert/damage"
 	"malla/node/convert/encode"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -87,6 +88,9 @@ func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (encode.Join, error
 	parts := w.finished(t, state.Segment, state.Audio)
 	paths, err := w.fetchOutputs(ctx, t, parts)
 	for i, k := range parts {
+		for _, spot := range k.Damage {
+			join.Damage = append(join.Damage, damage.Spot(spot))
+		}
 		if k.Kind == state.Segment {
 			join.Segments = append(join.Segments, media.Segment{From: k.From, To: k.To})
 			join.Parts = append(join.Parts, paths[i])
@@ -95,6 +99,21 @@ func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (encode.Join, error
 		}
 	}
 	return join, err
+}
+
+// passOnDamage returns the damage that a part has found, for the assembly. If the state cannot store that yet, it becomes notes.
+func (w *Worker) passOnDamage(t *taskRun, report *encode.Report) (spots []state.DamagedSpot) {
+	if t.task.Kind.Completes() || t.task.Kind.Measures() {
+		return nil
+	}
+	if w.cfg.State.View().Level() < state.PreserveLevel {
+		report.Notes = append(report.Notes, damage.Notes(report.Damage)...)
+		return nil
+	}
+	for _, spot := range report.Damage {
+		spots = append(spots, state.DamagedSpot(spot))
+	}
+	return spots
 }
 
 // finished returns the job's tasks of these kinds that have an output.

@@ -32,6 +32,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	if t.task.Kind.Completes() {
 		made.report.Notes = append(made.report.Notes, w.qualityNotes(t, measured)...)
 	}
+	spots := w.passOnDamage(t, &made.report)
 	var scenes []state.Scene
 	for _, s := range made.report.Scenes {
 		scenes = append(scenes, state.Scene(s))
@@ -54,6 +55,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Faulty:   w.faultyNodes(t),
 		Verdict:  made.verdict,
 		Scenes:   scenes,
+		Damage:   spots,
 
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})

@@ -147,6 +147,7 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 	report.Result = ffmpeg.Result{
 		OutTime: within(r.Run.OutTime, longest.Seconds()), Frames: within(r.Run.Frames, mostFrames), Bytes: within(r.Run.Bytes, maxBytes),
 		Wall: within(r.Run.Wall, longest), CPU: within(r.Run.CPU, longest), PeakRSS: within(r.Run.PeakRSS, mostMemory), Log: ffmpeg.LogText(r.Run.Log),
+		Complained: r.Run.Complained,
 	}
 	report.Score = within(r.Score, ffmpeg.MaxScore)
 	const worstCRF, mostScenes = 63, 2000

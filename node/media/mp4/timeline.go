@@ -72,9 +72,9 @@ func (t *track) times(trak box, frame float64) (times media.TrackTimes, ok bool)
 		}
 		return step >= 0
 	})
-	times.End = at
+	times.End, times.Last = at, times.Tail
 	if shown.To < at-times.Tail {
-		times.End, times.Tail = shown.To, times.Longest
+		times.End, times.Tail, times.Last = shown.To, times.Longest, 0
 	}
 	return times, ok
 }
@@ -124,4 +124,16 @@ func nonEmpty(r *binio.Reader, sizes box) (texts []bool) {
 		return len(texts) < most
 	})
 	return texts
+}
+
+// IsFragmented reports whether the index announces fragments, of which any number may follow.
+func IsFragmented(r *binio.Reader) bool { return find(r, box{to: r.Size}, "moov", "mvex").kind != "" }
+
+// LastFrame returns when the last frame of a stream is shown, or zero if that is unknown.
+func LastFrame(r *binio.Reader, stream int) media.Period {
+	all := Timeline(r, nil)
+	if stream >= len(all) || all[stream].Type != "video" {
+		return media.Period{}
+	}
+	return media.Period{From: all[stream].End - all[stream].Last, To: all[stream].End}
 }

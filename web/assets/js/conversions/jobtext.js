@@ -17,7 +17,7 @@ const isFlawNote = (job, { code }) => isFlawed(job) && job.flaws.includes(code);
 /** A job's status in the page's language; one that this page does not know yet is shown as it is. */
 export function statusText(job) {
   if (job.canceled) return t('jobs.status.cancelled');
-  if (isFlawed(job)) return t(job.flaws.includes('ends_early') ? 'jobs.incomplete' : 'jobs.flawed');
+  if (isFlawed(job)) return t(job.flaws.some((code) => ['ends_early', 'part_missing'].includes(code)) ? 'jobs.incomplete' : 'jobs.flawed');
   const key = 'jobs.status.' + job.status;
   return has(key) ? t(key) : job.status;
 }

@@ -1,0 +1,47 @@
+package check
+
+import (
+	"malla/node/convert/damage"
+	"malla/node/convert/note"
+	"malla/node/ffmpeg"
+)
+
+// damageNotes returns the flaws that damage in the input causes. short means that the output ends before the header of the
+// input does.
+func (c Comparison) damageNotes(short bool) []note.Note {
+	spots, want := damage.Merge(c.Damage.Spots), c.Plan.Duration()
+	got := c.Damage.End - c.Plan.From
+	if c.Damage.End == 0 && short { // nothing was decoded here
+		got = c.Out.Duration
+	}
+	lacking := want - got
+	decodedLess := (c.Damage.End > 0 || short) && lacking > ffmpeg.SlackSeconds && !c.Plan.Input.Estimated
+
+	switch {
+	case decodedLess && c.Damage.EndsBadly:
+		return append(damage.Notes(spots), note.EndsEarly.With(note.Decimal(got, 1), note.Decimal(want, 1)))
+	case decodedLess && len(spots) == 1 && spots[0].Missing < lacking/2: // without timestamps, as in AVI and MP3, the rest moves up
+		spots[0].Missing = lacking
+	case short && !c.isExplained(spots):
+		return append(damage.Notes(spots), c.HeaderNotes()...)
+	}
+	return damage.Notes(spots)
+}
+
+// isExplained reports whether the output is shorter only by what is missing at the spots.
+func (c Comparison) isExplained(spots []damage.Spot) bool {
+	missing := 0.0
+	for _, s := range spots {
+		missing += s.Missing
+	}
+	return missing > 0 && c.Out.Duration+missing+ffmpeg.SlackSeconds >= c.Plan.Duration()
+}
+
+// HeaderNotes returns the flaw of an output that is shorter than the header of its input says, although the packets show no
+// damage. There is none if a file that was cut off would have shown it.
+func (c Comparison) HeaderNotes() []note.Note {
+	if c.Plan.Input.DeclaresItsSize() && !c.Run.Complained && len(c.Damage.Spots) == 0 {
+		return nil
+	}
+	return []note.Note{note.EndsBeforeHeader.With(note.Decimal(c.Out.Duration, 1), note.Decimal(c.Plan.Duration(), 1))}
+}

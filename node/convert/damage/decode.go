@@ -1,0 +1,67 @@
+package damage
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A Scope is what [Decode] decodes.
+type Scope struct {
+	ffmpeg.Params
+	Tracks  []media.Stream // video and audio
+	Options []string       // of FFmpeg's input; they may seek
+	Zero    float64        // the second of the file that is FFmpeg's time 0 with these options
+
+	Until     float64 // the second of the file at which decoding may stop; 0: its end
+	Continues bool    // the input is a part of a file that goes on, so errors at its end count
+
+	// Times has the times of the packets by stream index, and may be nil. A longer pause than theirs needs no error to count.
+	Times []media.TrackTimes
+}
+
+// Findings are what decoding has shown.
+type Findings struct {
+	Spots     []Spot
+	End       float64 // the second of the file at which the last frame ends
+	EndsBadly bool    // there are errors near End, so more may have followed
+}
+
+// Decode decodes the tracks. Its errors are those of this node, or of ctx.
+func Decode(ctx context.Context, r *ffmpeg.Runner, s Scope) (Findings, ffmpeg.Result, error) {
+	log := newFrameLog(s)
+	m := r.NewInvocation(s.Params, s.args())
+	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: log.take}
+	result, _, err := r.Run(ctx, m, nil)
+
+	if told, ok := errors.AsType[*ffmpeg.Error](err); ok && (told.Kind == ffmpeg.Damaged || told.Kind == ffmpeg.Unexpected) {
+		log.fail(ffmpeg.Demuxer) // the file has stopped FFmpeg here
+		err = nil
+	}
+	return log.findings(), result, err
+}
+
+// args returns the arguments that log every frame, and then drop it.
+func (s Scope) args() []string {
+	const mostThreads = 4 // each delays a frame behind its errors
+	threads := strconv.Itoa(max(1, min(s.Threads, mostThreads)))
+	args := slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), []string{"-max_error_rate", "1", "-threads", threads},
+		s.Options, s.GuardArgs(), []string{"-i", s.Source()})
+	trim := "null"
+	if s.Until != 0 {
+		trim = "trim=end=" + ffmpeg.Number(ffmpeg.Micro(s.Until-s.Zero))
+	}
+	for i, track := range s.Tracks {
+		name, of := "showinfo@s"+strconv.Itoa(i), ":"+strconv.Itoa(i)
+		filter, codec := "a"+name+",a"+trim+",aselect=0", "pcm_s16le"
+		if track.Type == "video" {
+			filter, codec = ffmpeg.PlainColorFilter(track)+name+"=checksum=0,"+trim+",select=0", "wrapped_avframe"
+		}
+		args = append(args, "-map", ffmpeg.StreamSpec(track), "-filter"+of, filter, "-c"+of, codec)
+	}
+	return append(args, "-map_chapters", "-1", "-f", "null", "-")
+}

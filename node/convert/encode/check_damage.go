@@ -1,0 +1,150 @@
+package encode
+
+import (
+	"context"
+	"os"
+	"slices"
+
+	"malla/node/convert/check"
+	"malla/node/convert/damage"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// FFmpeg's errors have no times, and many are harmless. So a conversion only raises a suspicion, and package damage then
+// reads the input again. An intact file is read once.
+
+// A damageSearch keeps what one attempt has found for the next.
+type damageSearch struct {
+	decoded  *damage.Findings // nil: not yet
+	outages  []damage.Spot
+	searched bool // for outages
+}
+
+// findDamage returns the damage in what an attempt has read, and adds it to the report.
+func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison, report *Report) (found damage.Findings, err error) {
+	search := a.damage
+	if search == nil {
+		return c.Damage, nil
+	}
+
+	if search.decoded == nil && (report.Complained || lostFrames(c) || a.copiesZeros(ctx)) {
+		scope := a.damageScope()
+		scope.Times = c.In.Times
+		if found, err = e.decodeForDamage(ctx, scope, report); err != nil {
+			return found, err
+		}
+		search.decoded = &found
+	}
+	if search.decoded != nil {
+		found = *search.decoded
+	}
+
+	if !search.searched && a.plan.Format.Kind == media.Video && (search.decoded != nil || mayHaveOutage(a, c.In)) {
+		if search.outages, err = damage.Outages(ctx, e.runner, a.Params); err != nil {
+			return found, err
+		}
+		search.searched = true
+	}
+
+	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages), a.plan.From, a.plan.To)
+	report.Damage = damage.Merge(found.Spots)
+	return found, nil
+}
+
+// findForeignDamage is [Encoder.findDamage] for an output from another machine, whose release may not look for damage.
+func (e *Encoder) findForeignDamage(ctx context.Context, a attempt, c check.Comparison, report *Report) (damage.Findings, error) {
+	if err := e.runner.ScanInput(ctx, &a.Params); err != nil {
+		return damage.Findings{}, err
+	}
+	report.Notes = slices.DeleteFunc(report.Notes, damage.IsNote)
+	report.Complained = report.Complained || ffmpeg.Complains(report.Log, a.Info)
+	a.damage, c.Plan, c.Kept = &damageSearch{}, a.plan, a.tracks
+	return e.findDamage(ctx, a, c, report)
+}
+
+// lostFrames reports whether the output lacks something although FFmpeg has not complained.
+func lostFrames(c check.Comparison) bool {
+	film, hasFilm := c.Out.Video()
+	if !hasFilm {
+		return c.Plan.Input.Container == media.FLAC && c.Out.Duration < c.Plan.Duration()-0.05
+	}
+	in, exact := c.In.TimesOf(c.Plan.Video.Source)
+	out, _ := c.Out.TimesOf(film)
+	return exact && c.Plan.Video.FPS == 0 && out.Longest > in.Longest+ffmpeg.SlackSeconds && out.Longest > out.Tail
+}
+
+// copiesZeros reports whether the attempt decodes no track, and its input seems to have unwritten parts.
+func (a attempt) copiesZeros(ctx context.Context) bool {
+	copied := a.tracks.Copied()
+	checksItself := a.Info.Container == media.Matroska || a.Info.Container == media.WebM
+	mayBeSilent := slices.ContainsFunc(a.Info.Streams, func(s media.Stream) bool { return spec.IsPCM(s.Codec) })
+	if a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound || checksItself || mayBeSilent {
+		return false
+	}
+
+	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
+	if err != nil {
+		return true // decoding will report it
+	}
+	defer in.Close()
+	zeros, err := damage.HasZeros(in, in.Size)
+	return zeros || err != nil
+}
+
+// mayHaveOutage reports whether both the video and the audio pause somewhere.
+func mayHaveOutage(a attempt, in check.Description) bool {
+	film, _ := in.Video()
+	sound, hasSound := in.Audio()
+	video, _ := in.TimesOf(film)
+	audio, _ := in.TimesOf(sound)
+	return hasSound && (a.Scan.Pause > 0 || min(video.Longest, audio.Longest) > damage.MinOutage)
+}
+
+// damageScope returns the tracks and the range that the attempt reads.
+func (a attempt) damageScope() damage.Scope {
+	s := damage.Scope{Params: a.Params, Options: append(a.DiscontinuityArgs(), seekArgs(a)...), Until: a.plan.To}
+	if seekArgs(a) != nil {
+		s.Zero = a.plan.From
+	}
+	for _, track := range a.tracks.Kept("video", "audio") {
+		if !slices.ContainsFunc(s.Tracks, func(other media.Stream) bool { return other.Index == track.Index }) {
+			s.Tracks = append(s.Tracks, track.Stream)
+		}
+	}
+	return s
+}
+
+func (e *Encoder) decodeForDamage(ctx context.Context, s damage.Scope, report *Report) (damage.Findings, error) {
+	if len(s.Tracks) == 0 {
+		return damage.Findings{}, nil
+	}
+	found, run, err := damage.Decode(ctx, e.runner, s)
+	report.Checking += run.CPU
+	return found, err
+}
+
+// findSegmentDamage adds the damage among the frames of a segment to its report.
+func (e *Encoder) findSegmentDamage(ctx context.Context, a attempt, x media.Index, s media.Segment, report *Report) (err error) {
+	defer os.Remove(a.extractFile())
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return err
+	}
+
+	second := func(micros int64) float64 { return float64(micros-x.FileStart) / 1e6 }
+	cut, from := cutOf(a, x, s), second(x.Micros(s.From))
+	to := from + plan.SecondsOf(x, s)
+	scope := damage.Scope{Params: a.Params, Tracks: []media.Stream{a.Info.Main()}, Options: cut.input, Zero: second(cut.zero)}
+	scope.Until, scope.Continues = to, s.To < len(x.Pictures)
+
+	found, err := e.decodeForDamage(ctx, scope, report)
+	report.Damage = damage.Merge(spotsWithin(found.Spots, from, to))
+	return err
+}
+
+// spotsWithin returns the spots that touch a range of seconds. to may be 0 for the end.
+func spotsWithin(spots []damage.Spot, from, to float64) []damage.Spot {
+	return slices.DeleteFunc(spots, func(s damage.Spot) bool { return s.To < from || (to != 0 && s.From > to) })
+}
