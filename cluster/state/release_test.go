@@ -21,8 +21,8 @@ import (
 
 // The last release that knows a level less than this version, and that level.
 const (
-	lastRelease = "9d09797"
-	lastLevel   = 9
+	lastRelease = "7303834"
+	lastLevel   = 10
 )
 
 // A release is the state as an older version keeps it, in a process of its own.
@@ -98,11 +98,16 @@ func (r *release) apply(restore []byte, index uint64, entry []byte) ([]Outcome, 
 // after each entry, must be the same; now and then each goes on from the snapshot of the other.
 func TestReleaseLastReachesTheSameState(t *testing.T) { compareRelease(t, lastRelease, lastLevel) }
 
-// TestReleaseBeforeLastReachesTheSameState does the same for a mesh that skips releases.
+// TestReleaseBeforeLastReachesTheSameState does the same for a mesh that skips releases. Each takes long to build, so the seed
+// chooses one of the oldest.
 func TestReleaseBeforeLastReachesTheSameState(t *testing.T) {
 	suite.Long(t)
-	compareRelease(t, "9fdd3fb", 8)
-	compareRelease(t, "6828c17", 7)
+	compareRelease(t, "9d09797", 9)
+	if suite.Rand(t).IntN(2) == 0 {
+		compareRelease(t, "9fdd3fb", 8)
+	} else {
+		compareRelease(t, "6828c17", 7)
+	}
 }
 
 func compareRelease(t *testing.T, commit string, level int) {

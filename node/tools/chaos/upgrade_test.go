@@ -26,7 +26,8 @@ const (
 	flat     = "947ee57" // the last one in which libraries had no folders
 	previous = "6828c17" // the last one whose state did not record the progress of uploads
 	ruleless = "9fdd3fb" // the last one without rules
-	latest   = "9d09797"
+	unproven = "9d09797" // the last one that replaced files without a verdict
+	latest   = "7303834"
 )
 
 // fetchReleases has the modules here of which they are built: the network that the tests
@@ -34,7 +35,7 @@ const (
 func fetchReleases(ctx context.Context) error {
 	commits := []string{first}
 	if suite.All() {
-		commits = append(commits, flat, previous, ruleless, latest)
+		commits = append(commits, flat, previous, ruleless, unproven, latest)
 	}
 	for _, commit := range commits {
 		if err := fetchRelease(ctx, commit); err != nil {
@@ -69,11 +70,13 @@ func hasRelease(ctx context.Context, commit string) bool {
 	return exec.CommandContext(ctx, "git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// withRecentReleases runs a long test for each of the last three releases.
+// withRecentReleases runs a long test for each of the last two releases. Each takes long to build, so the seed chooses one of the
+// two before them.
 func withRecentReleases(t *testing.T, test func(t *testing.T, commit string)) {
 	t.Helper()
 	suite.Long(t)
-	for _, commit := range []string{previous, ruleless, latest} {
+	older := []string{previous, ruleless}
+	for _, commit := range []string{older[suite.Rand(t).IntN(len(older))], unproven, latest} {
 		t.Run(commit, func(t *testing.T) {
 			suite.Commit(t, commit)
 			test(t, commit)

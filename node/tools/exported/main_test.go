@@ -15,8 +15,8 @@ import (
 func TestExportedNamesOfEarlierReleasesCompile(t *testing.T) {
 	suite.Slow(t)
 	programs, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(programs) < 5 {
-		t.Fatalf("got the programs %q and the error %v, want at least 5 programs", programs, err)
+	if err != nil || len(programs) < 6 {
+		t.Fatalf("got the programs %q and the error %v, want at least 6 programs", programs, err)
 	}
 	overlay, args := map[string]string{}, []string{"build", "-gcflags=-e -N -l -dwarf=false", "-overlay", filepath.Join(t.TempDir(), "overlay.json")}
 	for _, file := range programs {
