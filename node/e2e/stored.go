@@ -16,8 +16,14 @@ import (
 // AfterOldRules starts a node on the data of testdata/rules/make.sh, and signs in.
 func AfterOldRules(t *testing.T, change func(*node.Config)) (*nodetest.Node, *httpapi.Client) {
 	t.Helper()
+	return AfterRulesIn(t, "level9.tar.gz", change)
+}
+
+// AfterRulesIn is like [AfterOldRules] for any archive in testdata/rules.
+func AfterRulesIn(t *testing.T, archive string, change func(*node.Config)) (*nodetest.Node, *httpapi.Client) {
+	t.Helper()
 	dir := t.TempDir()
-	Unpack(t, "../../testdata/rules/level9.tar.gz", dir)
+	Unpack(t, "../../testdata/rules/"+archive, dir)
 	n := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
 		cfg.Data, cfg.Name, cfg.Secret = filepath.Join(dir, "data"), "release", ""
 		change(cfg)
