@@ -82,7 +82,11 @@ func (c AddRule) level() int {
 }
 
 func (c AddRule) apply(t *tx) (string, error) {
-	r := c.Rule.WithTarget()
+	r := c.Rule
+	if t.view().Level() >= PreserveLevel { // the level may have risen since the command was made
+		r.Preset = t.view().UpgradedPreset(&r)
+	}
+	r = r.WithTarget()
 	if err := t.checkMayAddFiles(r.Owner); err != nil {
 		return "", err
 	}

@@ -77,6 +77,9 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 	if was < FilmLevel && c.To >= FilmLevel {
 		t.bindRules()
 	}
+	if was < PreserveLevel && c.To >= PreserveLevel {
+		t.upgradeRulePresets()
+	}
 	if levelRecords.put(t, &levelRecord{c.To}); was < CatalogLevel && c.To >= CatalogLevel {
 		t.keepEarlierRatings()
 		t.leaveEarlierFolders()

@@ -148,6 +148,9 @@ func (t *tx) versionOfCopy(j *Job, m *Media) (Content, bool) {
 		if f.Level < FilmLevel && t.view().Level() >= FilmLevel {
 			continue // it would count as made at this level
 		}
+		if f.PredatesPreset(&r) {
+			continue // likewise
+		}
 		version := t.view().VersionOf(&f)
 		if version != nil && other.Owner == m.Owner && other.Within == nil && other.Had(f.Input) &&
 			other.Edited == m.Edited && t.view().LostSince(version).IsZero() {
