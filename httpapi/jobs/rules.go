@@ -41,12 +41,15 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 	if r.If.NotCodecs, err = codecNames("not_codecs", ask.NotCodecs); err != nil {
 		return r, err
 	}
+	v := c.View() // before the preset is resolved, because the format level may rise meanwhile
 	if r.Preset, err = c.resolved("preset", api.Output{Preset: ask.Preset}); err != nil {
 		return r, err
 	}
 	r.Preset.Name = state.PresetKey(ask.Preset)
 	if saved, ok := c.View().Preset(c.UserID(), r.Preset.Name); ok {
 		r.Preset.Title = saved.Title
+	} else {
+		r.Preset = v.StorablePreset(r.Preset)
 	}
 	if r.Replace && r.Preset.Kind == "video" {
 		r.MinSSIM = cmp.Or(ask.MinSSIM, defaultMinSSIM)
@@ -239,7 +242,7 @@ func (c call) showRule() error {
 // ruleOf returns a rule in API form, without what takes long to find.
 func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 	wire := api.Rule{
-		ID: string(r.ID), Format: r.Preset.Format, Options: r.Preset.Options, Status: api.RuleActive, CreatedAt: api.WireTime(r.CreatedAt),
+		ID: string(r.ID), Format: r.Preset.Format, Options: v.UpgradedPreset(r).Options, Status: api.RuleActive, CreatedAt: api.WireTime(r.CreatedAt),
 		NewRule: api.NewRule{
 			Playlist:     string(r.Playlist),
 			NextEpisodes: r.NextEpisodes,

@@ -3,6 +3,7 @@ package convert
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -36,6 +37,10 @@ func AsPreset(ask state.Conversion) (state.Preset, error) {
 	if err != nil {
 		return state.Preset{}, ingest.UserError(err)
 	}
+	return presetOf(to)
+}
+
+func presetOf(to spec.Request) (state.Preset, error) {
 	options, err := json.Marshal(to.Options)
 	if err != nil {
 		return state.Preset{}, fmt.Errorf("write options: %w", err)
@@ -43,14 +48,28 @@ func AsPreset(ask state.Conversion) (state.Preset, error) {
 	return state.Preset{Kind: string(to.Format.Kind), Format: to.Format.Name, Options: options}, nil
 }
 
-// AsPreset is like the function [AsPreset], and refuses options that some nodes may not know.
+// AsPreset is like the function [AsPreset], and refuses options that some nodes may not know. Below [state.PreserveLevel], it
+// leaves out the option preserve, unless the user has turned that on.
 func (p *Planner) AsPreset(ask state.Conversion) (state.Preset, error) {
-	if to, err := parseRequest(ask); err == nil {
-		if err := checkLevel(p.cfg.State.View().Level(), to); err != nil {
-			return state.Preset{}, err
-		}
+	to, err := parseRequest(ask)
+	if err != nil {
+		return state.Preset{}, ingest.UserError(err)
 	}
-	return AsPreset(ask)
+	level := p.cfg.State.View().Level()
+	named := to.Preserve && namesOption(ask.Options, "preserve")
+	if level < state.PreserveLevel && !named {
+		to = to.WithoutOptions("preserve")
+	}
+	if err := checkLevel(level, to); err != nil {
+		return state.Preset{}, err
+	}
+	return presetOf(to)
+}
+
+// namesOption reports whether a user's options give one a value.
+func namesOption(options json.RawMessage, name string) bool {
+	var values map[string]any
+	return json.Unmarshal(options, &values) == nil && values[name] != nil && values[name] != ""
 }
 
 // OlderNodesHarmAudio reports whether a rule below [state.FilmLevel] gives an item's surround sound the bit rate of
@@ -61,6 +80,44 @@ func OlderNodesHarmAudio(r *state.ConversionRule, m *state.Media) bool {
 		return false
 	}
 	return plan.New(to, ingest.InfoOf(m.Content)).ScalesBitrate()
+}
+
+// LacksPreserved reports whether a version from below [state.PreserveLevel] lacks the HDR, the bit depth or an audio track that a
+// preset keeps of its original.
+func LacksPreserved(p state.Preset, original, version *state.Media) bool {
+	to, err := spec.NewRequest(p.Format, p.Options)
+	if err != nil {
+		return false
+	}
+	now, made := plan.New(to, ingest.InfoOf(original.Content)), ingest.InfoOf(version.Content)
+	video, _ := made.Video()
+	lostHDR := now.Video.KeepsHDR() && !video.Color.HDR()
+	lostDepth := int(media.Text(video.Depth()).Number()) < now.Video.Depth()
+	return lostHDR || lostDepth || lacksAudio(now, made)
+}
+
+// lacksAudio reports whether a result that was made without the option preserve has other audio than the plan.
+func lacksAudio(now plan.Plan, made media.Info) bool {
+	wanted := now.Tracks.Sounds()
+	has := slices.DeleteFunc(slices.Clone(made.Streams), func(s media.Stream) bool { return !s.IsAudio() })
+	if len(has) < len(wanted) {
+		return true
+	}
+
+	earlier := now.Request
+	earlier.Preserve = false
+	then := now.With(earlier)
+	for i, sound := range wanted {
+		codec := now.Audio.For(sound).Codec.ID
+		if now.Tracks.Copies(sound) {
+			codec = sound.Codec
+		}
+		reencoded := now.Tracks.Copies(sound) && !then.Tracks.Copies(sound) && then.Audio.For(sound).Codec.ID == codec // it looks like a copy
+		if has[i].Codec != codec || reencoded {
+			return true
+		}
+	}
+	return false
 }
 
 // CheckRule returns an error if the results of a rule's preset cannot be versions of their files, or cannot replace them.
@@ -101,7 +158,7 @@ func CheckRule(r *state.ConversionRule) error {
 	case to.Format.Kind == media.Video && to.NamesAudioCodec():
 		return state.InvalidField("preset", "cannot have the audio_codec %s to replace films, because their audio is always copied; omit it", o.AudioCodec)
 	case o != harmless || to.Video.FilmGrain != 0:
-		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space, or use only the options "+
+		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space or av1, or use only the options "+
 			"video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, "+
 			"keyframe_interval, encoder_params, preserve, copy and compression")
 	}

@@ -96,6 +96,9 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 	if has, _ := own.Has(v, m, now); has {
 		return release, false
 	}
+	if hasLossyVersion(v, &own.Rule, f, m) { // no other rule gets it
+		return release, true
+	}
 	for _, other := range s.order {
 		if has, _ := other.Has(v, m, now); has && other.Rule.Target == f.Target {
 			release.To = other.Rule.ID

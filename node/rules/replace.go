@@ -58,6 +58,7 @@ func keepingOptions(r spec.Request, info media.Info) spec.Options {
 		return o
 	}
 	o.AudioCodec = spec.CopyCodec
+	o.Preserve = "" // the options here do its work, and older convert-only nodes know them
 	if info.Container == media.MOV && r.Format.Container == media.Matroska {
 		o.CameraData = spec.AttachCameraData
 	}

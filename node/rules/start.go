@@ -262,12 +262,13 @@ func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.
 
 // queue adds the job, unless its plan shows that it could not replace the file.
 func (cfg Config) queue(ctx context.Context, r *state.ConversionRule, m state.Media) (objection string, err error) {
-	options := r.Preset.Options
+	preset := cfg.State.View().UpgradedPreset(r) // during an upgrade, the planner comes as close to it as it can
+	options := preset.Options
 	if r.Replace {
-		options, objection, err = replacingOptions(r.Preset, &m)
+		options, objection, err = replacingOptions(preset, &m)
 	}
 	if objection == "" && err == nil {
-		_, _, err = cfg.Convert(ctx, m, state.Conversion{Format: r.Preset.Format, Options: options, Rule: r.ID})
+		_, _, err = cfg.Convert(ctx, m, state.Conversion{Format: preset.Format, Options: options, Rule: r.ID})
 	}
 	return objection, err
 }

@@ -1,0 +1,64 @@
+package rules
+
+import (
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/convert"
+)
+
+func presetFor(t *testing.T, ask state.Conversion) state.Preset {
+	t.Helper()
+	p, err := convert.AsPreset(ask)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Name = ask.Purpose
+	return p
+}
+
+func filmIn(container string, streams ...state.Stream) state.Content {
+	for i := range streams {
+		streams[i].Index = i
+	}
+	return state.Content{Kind: "video", Container: container, Duration: 60, Detailed: true, Streams: state.StreamsOf(streams...)}
+}
+
+func videoIn(codec, pixFmt, transfer string) state.Stream {
+	return state.Stream{Type: "video", Codec: codec, PixFmt: pixFmt, Width: 640, Height: 480, FPS: 25, Color: "//" + transfer + "/"}
+}
+
+func audioIn(codec string) state.Stream {
+	return state.Stream{Type: "audio", Codec: codec, Channels: 2, SampleRate: 48000}
+}
+
+func TestReplacingKeepsAllOrSaysWhyNot(t *testing.T) {
+	saveSpace, av1 := state.Conversion{Purpose: "save-space"}, state.Conversion{Purpose: "av1"}
+	onlyCodec := state.Conversion{Format: "mkv", Options: []byte(`{"video_codec": "hevc"}`)}
+	hdr, interlaced := videoIn("hevc", "yuv420p10le", "smpte2084"), videoIn("h264", "yuv420p", "")
+	interlaced.Interlaced = true
+	for _, row := range []struct {
+		name          string
+		ask           state.Conversion
+		video         state.Stream
+		options, kept string
+	}{
+		{"HDR in HEVC", saveSpace, hdr, `"hdr":"keep","audio_codec":"copy","video_bit_depth":10}`, ""},
+		{"HDR in AV1", av1, hdr, `"hdr":"keep","audio_codec":"copy","video_bit_depth":10}`, ""},
+		{"interlaced in H.264", saveSpace, interlaced, `"libx264"`, ""},
+		{"interlaced in AV1", av1, interlaced, "", "interlac"},
+		{"12 bits in AV1", av1, videoIn("hevc", "yuv420p12le", ""), "", "bit"},
+		{"10 bits that would be copied", onlyCodec, hdr, "", "has this codec already"},
+	} {
+		r := state.ConversionRule{Preset: presetFor(t, row.ask), Replace: true}
+		if err := convert.CheckRule(&r); err != nil {
+			t.Errorf("%s: got %v, want the rule accepted", row.name, err)
+		}
+		options, kept, err := replacingOptions(r.Preset, &state.Media{Content: filmIn("matroska", row.video, audioIn("ac3"))})
+		rightReason := (kept == "") == (row.kept == "") && strings.Contains(kept, row.kept)
+		if err != nil || !rightReason || !strings.Contains(string(options), row.options) {
+			t.Errorf("%s: got %s, %q, %v, want %s and the reason %q", row.name, options, kept, err, row.options, row.kept)
+		}
+	}
+}
