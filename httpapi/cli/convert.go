@@ -30,6 +30,7 @@ type ConvertCmd struct {
 
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`
+	Strict   bool   `help:"With --wait, treat an incomplete result, as from a damaged file, as a failure."`
 	Estimate bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
 	DryRun   bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
@@ -88,6 +89,9 @@ func (c ConvertCmd) split(isFormat func(string) bool) (files []string, format st
 // Run starts the conversions and, with --wait, waits for them.
 func (c ConvertCmd) Run(env *Env) (err error) {
 	defer spellAsFlags(&err, c.Flags)
+	if c.Strict && !c.Wait && !c.DryRun && !c.Estimate {
+		return Usage("--strict needs the result: add --wait, or use malla wait --strict")
+	}
 	c.Purpose = purposeFromPreset(c.Flags, c.known, c.Purpose)
 	s, denied := c.signedIn(env)
 	files, format, err := c.split(func(word string) bool { return denied == nil && s.hasFormat(env.ctx, word) })
@@ -235,63 +239,6 @@ func (c ConvertCmd) print(env *Env, asked api.Converting, queued []api.Queueing)
 		}
 	}
 	return nil
-}
-
-// waitAll waits for each job in turn. The jobs still run in parallel.
-func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
-	var errs []error
-	ended := []api.Job{}
-	for _, q := range queued {
-		if q.JobID == "" {
-			continue
-		}
-		job, err := c.follow(env, s, q)
-		switch {
-		case errors.Is(err, context.Canceled):
-			fmt.Fprintf(env.Stderr, "The conversion continues. To stop it, run: malla cancel %s\n", q.JobID)
-			return err
-		case err != nil:
-			errs = append(errs, err)
-			continue
-		case job.Status != api.Completed && !c.single:
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), jobError(job)))
-		case job.Status != api.Completed:
-			errs = append(errs, jobError(job))
-		case !c.JSON && job.Estimate:
-			fmt.Fprintln(env.Stdout, sanitize(q.InputFile+": "+estimateText(job)))
-		case !c.JSON:
-			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
-		}
-		ended = append(ended, job)
-	}
-	if c.JSON {
-		errs = append(errs, c.printEnded(env, ended))
-	}
-	return errors.Join(errs...)
-}
-
-// printEnded prints the finished job as JSON, or a list if several were requested.
-func (c ConvertCmd) printEnded(env *Env, ended []api.Job) error {
-	if c.single && len(ended) == 1 {
-		return env.printJSON(ended[0])
-	}
-	return env.printJSON(ended)
-}
-
-// follow waits for a job to finish, showing a progress bar.
-func (c ConvertCmd) follow(env *Env, s *session, q api.Queueing) (api.Job, error) {
-	bar := env.percentBar(q.InputFile, c.JSON)
-	defer bar.Clear()
-	reason := ""
-	return s.WaitJob(env.ctx, q.JobID, func(job api.Job) {
-		if job.Waiting != "" && job.Waiting != reason { // too long for the bar, which only terminals show
-			bar.Clear()
-			fmt.Fprintln(env.Stderr, sanitize(job.InputFile+" is waiting. "+job.Waiting))
-		}
-		reason, job.Waiting = job.Waiting, ""
-		bar.Describe(sanitize(strings.Join(append([]string{job.InputFile + " to " + job.OutputFormat}, progressDetails(job)...), "  ")))
-		bar.Set(int(job.Progress))
-	})
 }
 
 // progressDetails returns short phrases that describe the progress of a job.

@@ -78,7 +78,7 @@ func (t *transcoder) dryRun(ctx context.Context) (err error) {
 		case err != nil && (work.Err() != nil || stopsAll(err)):
 			stop(err)
 		case finished || err != nil:
-			t.report.ended(pair, nil, err)
+			t.report.ended(f, nil, err)
 		}
 	})
 	hide()

@@ -10,7 +10,7 @@ import (
 
 // commonFlags are listed first, in this order, by the commands that have conversion options.
 var commonFlags = strings.Fields(`format purpose based-on name video-codec crf resolution size-mb bitrate audio-languages subtitle-languages
-	estimate dry-run wait invite overwrite`)
+	estimate dry-run wait invite overwrite strict`)
 
 // flagGroups are the headings of those commands. The keys between the first and the last are the groups of the options.
 var flagGroups = []*kong.Group{

@@ -109,9 +109,10 @@ func jobFacts(j api.Job) [][]string {
 	if j.Reused {
 		add("Reused", "the output already existed")
 	}
-	for _, note := range j.Notes {
-		add("Note", note)
+	for _, note := range notesOf(j) {
+		add("Note", note.Text)
 	}
+	add("Incomplete", flawsOf(j).text())
 	add("Asked", formatTime(j.CreatedAt))
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))

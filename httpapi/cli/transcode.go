@@ -23,6 +23,7 @@ type TranscodeCmd struct {
 	Format      string `short:"f" placeholder:"FORMAT" help:"Output format. Default: the extension of the destination."`
 	Purpose     string `short:"p" placeholder:"NAME" help:"Use a preset, which sets the format and options."`
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
+	Strict      bool   `help:"Treat an incomplete result, as from a damaged source, as a failure, and do not save it."`
 	Estimate    bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
 	Invite      bool   `help:"Print a command with which other computers help to encode."`
 	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`

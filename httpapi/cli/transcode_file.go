@@ -40,6 +40,8 @@ type transcodeFile struct {
 
 	unreadable digest // size and times of the source when reading it failed, which is not tried again
 
+	flaws flawReport // of the result, also of an earlier one
+
 	outdated  bool // see [transcodeFile.isOutdated]
 	fullAudio bool // see [transcodeFile.hasFullAudio]
 }
@@ -174,6 +176,10 @@ func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err
 	case job.Segments == 0:
 		f.rejoins = 0
 	}
+	if err := f.refuseIncomplete(ctx, job); err != nil {
+		return job, err
+	}
+	f.flaws = flawsOf(job)
 	f.fullAudio = f.hasFullAudio(job)
 	err = f.save(ctx, *job.Result)
 	if statusOf(err) == http.StatusServiceUnavailable && f.session.DeleteTempFile(ctx, job.Result.ID) == nil {

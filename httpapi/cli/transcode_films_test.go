@@ -32,6 +32,16 @@ func (r *transcodeRig) ffmpegOutput(file, options string, more ...string) []byte
 	return out
 }
 
+// makeMedia writes a file with FFmpeg.
+func (r *transcodeRig) makeMedia(file, options string, more ...string) {
+	r.t.Helper()
+	lays(r.t, r.at(file), nil)
+	args := slices.Concat([]string{"-nostdin", "-v", "error", "-y"}, more, strings.Fields(options), []string{r.at(file)})
+	if said, err := exec.CommandContext(r.t.Context(), "ffmpeg", args...).CombinedOutput(); err != nil {
+		r.t.Fatalf("ffmpeg %v: %v: %s", args, err, said)
+	}
+}
+
 // powerAt15kHz measures one second of the first channel of an audio track.
 func (r *transcodeRig) powerAt15kHz(file string, track int) (power float64) {
 	const window = 1024

@@ -53,6 +53,16 @@ func (f *transcodeFile) provideLocally(ctx context.Context) (err error) {
 	return nil
 }
 
+// completeSourceDigest adds the hash that a record needs to a source that is read in place.
+func (f *transcodeFile) completeSourceDigest(ctx context.Context) {
+	if f.local == nil {
+		return
+	}
+	if summed, err := f.sourceSum(); err == nil && f.checkSource(ctx) == nil {
+		f.source = summed
+	}
+}
+
 // hasOnlyNewLinks reports whether hard links explain why the source now has other times, and then accepts these.
 func (f *transcodeFile) hasOnlyNewLinks(ctx context.Context, now digest) bool {
 	summed, err := f.sourceSum()

@@ -26,6 +26,9 @@ type transcodeRecord struct {
 
 	FullAudio bool `json:"full_audio,omitempty"` // see [transcodeFile.hasFullAudio]
 
+	flawReport
+	Refused *strictRefusal `json:"refused,omitempty"` // a later result that did not get this name
+
 	// From is the [recordedPath] of the source, which need not be UTF-8. It is set only if a folder was
 	// converted: a single result may be a clip or an edit in its own right.
 	From []byte `json:"from,omitempty"`

@@ -43,6 +43,9 @@ type transcodeResult struct {
 	Status      string   `json:"status"` // converted, estimated, skipped or failed
 	Error       string   `json:"error,omitempty"`
 	Job         *api.Job `json:"job,omitempty"`
+
+	Incomplete bool `json:"incomplete,omitempty"`
+	flawReport
 }
 
 // A transcodeSummary is the last line of --json.
@@ -59,6 +62,8 @@ type transcodeSummary struct {
 	Estimated       int     `json:"estimated,omitzero"`
 	ExpectedSize    int64   `json:"expected_size_bytes,omitzero"`
 	ExpectedSeconds float64 `json:"expected_seconds,omitzero"` // one file after another
+
+	incompleteList // they also count as converted, skipped or failed
 }
 
 func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
@@ -80,7 +85,7 @@ func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
 func (r *transcodeReport) batch() screen.Batch {
 	t := r.total
 	return screen.Batch{
-		Began: r.began, Files: r.files, Ended: t.Converted + t.Estimated + t.Skipped + t.Failed, Failed: t.Failed,
+		Began: r.began, Files: r.files, Ended: t.Converted + t.Estimated + t.Skipped + t.Failed, Failed: t.Failed, Incomplete: t.Incomplete,
 		Bytes: r.bytes - r.passed, InputSize: t.InputSize, OutputSize: t.OutputSize + t.ExpectedSize,
 	}
 }
@@ -119,9 +124,10 @@ func (r *transcodeReport) noticeOnce(text string) {
 }
 
 // ended reports the result for a file. job is nil if the file was not started.
-func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
+func (r *transcodeReport) ended(f *transcodeFile, job *api.Job, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	pair := f.transcodePair
 	result := transcodeResult{Source: pair.from, Destination: pair.to, Status: "converted"}
 	if job != nil && job.ID != "" {
 		result.Job, job.Result = job, nil // it is deleted by now
@@ -144,12 +150,33 @@ func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
 	default:
 		r.converted(pair, job)
 	}
+	if refusal, ok := errors.AsType[*incompleteError](err); ok {
+		r.addFlaws(&result, refusal.flawReport)
+	} else if err == nil && f.flaws.isIncomplete() {
+		r.addFlaws(&result, f.flaws)
+	}
 	r.display.Update(func(b *screen.Board) {
 		b.Remove(pair.from)
 		b.Batch = r.batch()
 	})
 	if r.json {
 		r.env.printJSON(result)
+	}
+}
+
+// addFlaws marks a result as incomplete.
+func (r *transcodeReport) addFlaws(result *transcodeResult, flaws flawReport) {
+	result.Incomplete, result.flawReport = true, flaws
+	r.printLines(r.total.add(incompleteResult{result.Source, result.Destination, flaws, result.Error != ""}))
+}
+
+// printLines prints lines for people, unless the output is JSON.
+func (r *transcodeReport) printLines(lines []string) {
+	if r.json {
+		return
+	}
+	for _, line := range lines {
+		r.notice(line)
 	}
 }
 
@@ -172,8 +199,8 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	if r.folder {
 		file = pair.from + ": "
 	}
-	for _, note := range job.Notes {
-		r.notice("  Note: " + file + note)
+	for _, note := range notesOf(*job) {
+		r.notice("  Note: " + file + note.Text)
 	}
 	if job.Whole != "" {
 		r.notice("  Not split: " + file + job.Whole)
@@ -185,11 +212,8 @@ func (r *transcodeReport) summary(leftOut map[string]int, format string, stopped
 	r.total.LeftOut, r.total.Seconds = leftOut, api.Round2(time.Since(r.began).Seconds())
 	if r.json {
 		r.env.printJSON(r.total)
-	} else {
-		for _, line := range r.total.lines(r.work.saved()) {
-			r.notice(line)
-		}
 	}
+	r.printLines(r.total.lines(r.work.saved()))
 	if r.files+leftOut[alreadyConverted+format] == 0 {
 		return cmp.Or(stopped, WithCode(exitNotFound, errors.New("the source has no audio or video files to convert")))
 	}
@@ -224,7 +248,7 @@ func (s transcodeSummary) lines(saved float64) (lines []string) {
 	if len(s.LeftOut) > 0 {
 		lines = append(lines, "Left out: "+listCounts(s.LeftOut)+".")
 	}
-	return lines
+	return append(lines, s.incompleteList.lines()...)
 }
 
 // listCounts returns a text such as "a (2), b (1)".

@@ -26,6 +26,7 @@ type transcoder struct {
 	recipe    string             // without subtitle files
 	finder    *subtitleFinder
 	overwrite bool
+	strict    bool
 	alone     bool // the node ends with the command
 	dry       bool
 	local     LocalFiles // nil unless the node reads the sources itself
@@ -56,7 +57,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 	t := &transcoder{
 		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose+c.savedOptions, string(ask.Options)), overwrite: c.Overwrite,
 		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
-		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions, dry: c.DryRun,
+		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions, dry: c.DryRun, strict: c.Strict,
 	}
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
@@ -83,7 +84,7 @@ func (t *transcoder) run(ctx context.Context) (err error) {
 		f := &transcodeFile{transcoder: t, transcodePair: pair}
 		if finished, err := f.checkDestination(work); finished || err != nil {
 			if work.Err() == nil {
-				t.report.ended(pair, nil, err)
+				t.report.ended(f, nil, err)
 			}
 		} else if batch = append(batch, f); len(batch) == lookAhead {
 			t.start(work, stop, &running, batch)
@@ -140,7 +141,7 @@ func (t *transcoder) start(ctx context.Context, stop context.CancelCauseFunc, ru
 				t.resumable.Store(true)
 				stop(fmt.Errorf("%s: %w", sanitize(f.from), err))
 			default:
-				t.report.ended(f.transcodePair, &job, err)
+				t.report.ended(f, &job, err)
 			}
 		})
 	}

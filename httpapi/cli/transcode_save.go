@@ -22,6 +22,9 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 	if f.err != nil || f.ask.Estimate {
 		return false, f.err
 	}
+	if err := f.checkRefusal(ctx); err != nil {
+		return false, err
+	}
 	f.replaces, err = os.Lstat(f.to)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -44,8 +47,9 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 			return false, fmt.Errorf("%s has surround sound at too low a bit rate, but is among the sources: move or delete it to convert again", f.to)
 		} else if f.outdated {
 			f.report.noticeOnce("An older malla gave surround sound too low a bit rate. Those files are converted again.")
+			return false, nil
 		}
-		return !f.outdated, nil
+		return true, f.acceptFinished(record)
 	case protected && !ours:
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
 	case protected:
@@ -174,20 +178,23 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		if output, err = output.withSum(ctx, part.Name()); err != nil {
 			return err
 		}
-		if summed, err := f.sourceSum(); err == nil && f.checkSource(ctx) == nil {
-			f.source = summed
-		}
 	}
+	f.completeSourceDigest(ctx)
 	record := transcodeRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
+	record.flawReport = f.flaws
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))
 	}
-	if err := f.records.add(f.to, record); err != nil {
-		f.report.noticeOnce("The next run will not recognise finished files: " + withoutPath(err).Error())
-	}
+	f.addRecord(record)
 	if err := files.Rename(part.Name(), f.to); err != nil {
 		return err
 	}
 	_ = files.SyncDir(filepath.Dir(f.to)) // not every disk can; the source still exists
 	return nil
+}
+
+func (f *transcodeFile) addRecord(record transcodeRecord) {
+	if err := f.records.add(f.to, record); err != nil {
+		f.report.noticeOnce("The next run will not recognise finished files: " + withoutPath(err).Error())
+	}
 }

@@ -13,6 +13,8 @@ import (
 type WaitCmd struct {
 	Remote
 	Jobs []string `arg:"" name:"job" help:"Job ids, from malla convert or malla jobs."`
+
+	Strict bool `help:"Treat an incomplete result, as from a damaged file, as a failure."`
 }
 
 // Help is shown by --help.
@@ -40,5 +42,5 @@ func (c WaitCmd) Run(env *Env, s *session) error {
 			errs = append(errs, fmt.Errorf("%s: %w", sanitize(id), err))
 		}
 	}
-	return errors.Join(append(errs, ConvertCmd{Remote: c.Remote}.waitAll(env, s, queued))...)
+	return errors.Join(append(errs, ConvertCmd{Remote: c.Remote, Strict: c.Strict}.waitAll(env, s, queued))...)
 }

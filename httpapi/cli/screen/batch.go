@@ -16,6 +16,9 @@ func (b *Board) batchCount() string {
 	if b.Batch.Failed > 0 {
 		text += fmt.Sprintf(", %d failed", b.Batch.Failed)
 	}
+	if b.Batch.Incomplete > 0 {
+		text += fmt.Sprintf(", %d incomplete", b.Batch.Incomplete)
+	}
 	return text
 }
 

@@ -23,6 +23,7 @@ type Board struct {
 type Batch struct {
 	Began                 time.Time
 	Files, Ended, Failed  int   // Ended includes Failed
+	Incomplete            int   // results
 	Bytes                 int64 // of the sources, without those that were skipped or failed
 	InputSize, OutputSize int64 // of the converted files
 }

@@ -1,0 +1,130 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/httpapi/api"
+	"malla/node/nodetest/suite"
+)
+
+// writeCutFilms writes in/whole.mkv, and its first half as in/short.mkv.
+func (r *transcodeRig) writeCutFilms() {
+	r.makeMedia("in/whole.mkv", "-f lavfi -i testsrc2=s=160x120:r=25:d=6 -preset ultrafast -g 25")
+	whole := r.contents("in")["whole.mkv"]
+	lays(r.t, r.at("in/short.mkv"), []byte(whole[:len(whole)/2]))
+}
+
+// transcodeLines runs malla transcode --json, and returns the line of each source and the totals.
+func (r *transcodeRig) transcodeLines(wantCode int, args ...string) (bySource map[string]transcodeResult, total transcodeSummary) {
+	r.t.Helper()
+	out, said, code := r.run("", append([]string{"transcode", "--json"}, args...)...)
+	lines := strings.Split(strings.TrimSpace(out), "\n")
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &total); err != nil || code != wantCode {
+		r.t.Fatalf("got the exit code %d, %s, %s, want %d and the totals", code, out, said, wantCode)
+	}
+	bySource = map[string]transcodeResult{}
+	for _, line := range lines[:len(lines)-1] {
+		var result transcodeResult
+		if err := json.Unmarshal([]byte(line), &result); err != nil {
+			r.t.Fatal(err)
+		}
+		bySource[result.Source] = result
+	}
+	return bySource, total
+}
+
+func TestIncompleteResultsEndAFolderInEveryRun(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.writeCutFilms()
+		short, args := r.at("in/short.mkv"), []string{r.at("in"), r.at("out"), "--format", "mp4"}
+		for _, totals := range []string{"Converted 2 files", "Already finished: 2 files"} {
+			_, said, code := r.run("", append([]string{"transcode"}, args...)...)
+			_, end, _ := strings.Cut(said, totals)
+			_, list, _ := strings.Cut(end, "Incomplete: 1 file. Keep its original.\n  "+short+": ")
+			if code != exitDone || !strings.Contains(list, "damaged") || strings.Count(said, strings.TrimSpace(list)) != 1 {
+				t.Errorf("got %d, %q, want 0, %q and then the flaw of short.mkv, once", code, said, totals)
+			}
+		}
+
+		results, total := r.transcodeLines(exitDone, args...)
+		if got := results[short]; got.Status != "skipped" || !got.Incomplete || len(got.Flaws) == 0 || len(got.FlawNotes) == 0 {
+			t.Errorf("got %+v, want it skipped, with its flaws", got)
+		}
+		if total.Skipped != 2 || total.Incomplete != 1 || len(total.Listed) != 1 || total.Listed[0].Source != short {
+			t.Errorf("got %+v, want 2 skipped, and short.mkv as incomplete", total)
+		}
+
+		results, total = r.transcodeLines(exitFailed, append(args, "--strict")...)
+		if got := results[short]; got.Status != "failed" || !got.Incomplete || total.Skipped != 1 || total.Failed != 1 || total.Incomplete != 1 {
+			t.Errorf("with --strict: got %+v and %+v, want only short.mkv failed", got, total)
+		}
+		r.wantFiles("out", "short.mp4", "whole.mp4")
+	})
+}
+
+func TestIncompleteResultIsNotSavedWithStrict(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.writeCutFilms()
+		lays(t, r.at("out/a.mp4"), []byte("mine"))
+		command := []string{"transcode", r.at("in/short.mkv"), r.at("out/a.mp4"), "--overwrite"}
+		for range 2 {
+			r.fails(exitFailed, "incomplete, so it was not saved", append(command, "--strict")...)
+		}
+		if got := r.contents("out"); len(got) != 1 || got["a.mp4"] != "mine" || r.jobs() != 1 {
+			t.Errorf("got %d files after %d jobs, want the earlier file unchanged, and one job", len(got), r.jobs())
+		}
+		r.wantEmptyMesh()
+
+		lays(t, r.at("in/short.mkv"), []byte(r.contents("in")["whole.mkv"]))
+		r.ok(append(command, "--strict")...)
+	})
+}
+
+func TestIncompleteResultsOfConvertAndWait(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.writeCutFilms()
+		r.ok("put", r.at("in/short.mkv"), r.at("in/whole.mkv"))
+		command := []string{"convert", "short.mkv", "whole.mkv", "mp4", "--idempotency-key", "once"}
+		r.fails(ExitUsage, "add --wait", append(command, "--strict")...)
+		out, said, code := r.run("", append(command, "--wait")...)
+		if code != exitDone || out != "short_converted.mp4\nwhole_converted.mp4\n" || !strings.Contains(said, "Keep its original.\n  short.mkv: ") {
+			t.Errorf("got %d, %q, %q, want both results, and short.mkv as incomplete", code, out, said)
+		}
+
+		jobs := strings.Fields(r.ok(command...))
+		for _, strict := range [][]string{append(command, "--wait", "--strict"), append([]string{"wait", "--strict"}, jobs...)} {
+			out, said, code := r.run("", strict...)
+			if code != exitFailed || out != "whole_converted.mp4\n" || !strings.Contains(said, "short.mkv: the result is incomplete") {
+				t.Errorf("%v: got %d, %q, %q, want a failure for short.mkv only", strict, code, out, said)
+			}
+		}
+	})
+}
+
+func TestIncompleteMeansWhatTheMeshSays(t *testing.T) {
+	job := api.Job{Flaws: []string{"new_kind"}, NoteDetails: []api.JobNote{{Code: "ends_early", Text: "A."}, {Code: "new_kind", Text: "B."}}}
+	if got := flawsOf(job).FlawNotes; !slices.Equal(got, []string{"B."}) || len(notesOf(job)) != 1 {
+		t.Errorf("got the flaws %q and the notes %v, want B. as the flaw, and A. as a note", got, notesOf(job))
+	}
+	if old := (api.Job{Notes: []string{"The output ends early."}}); !hidesFlaws(old) || hidesFlaws(job) {
+		t.Error("want only the job of an older mesh to hide flaws")
+	}
+}
+
+func TestIncompleteListIsBounded(t *testing.T) {
+	var list incompleteList
+	printed := 0
+	for i := range maxListedIncomplete + 5 {
+		printed += len(list.add(incompleteResult{Source: fmt.Sprint(i)}))
+	}
+	if got := list.lines()[0]; printed != 5 || len(list.Listed) != maxListedIncomplete || !strings.Contains(got, "1005 files") {
+		t.Errorf("got %q, %d listed and %d printed at once, want 1005, 1000 and 5", got, len(list.Listed), printed)
+	}
+}

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"context"
+
+	"malla/httpapi/api"
+)
+
+// With --strict, an incomplete result is not saved: scripts take a file at the destination for a success.
+
+// A strictRefusal remembers such a result, so that the next run need not encode the film to fail again.
+type strictRefusal struct {
+	Recipe string `json:"recipe"`
+	Source digest `json:"source"`
+	flawReport
+}
+
+const notSaved = "so it was not saved: to get it anyway, leave out --strict"
+
+// refuseIncomplete returns an error if --strict rules out the result of a job.
+func (f *transcodeFile) refuseIncomplete(ctx context.Context, job api.Job) error {
+	if !f.strict {
+		return nil
+	}
+	if hidesFlaws(job) {
+		f.report.noticeOnce(hiddenFlawsWarning)
+	}
+	flaws := flawsOf(job)
+	if !flaws.isIncomplete() {
+		return nil
+	}
+
+	f.completeSourceDigest(ctx)
+	record := f.records.find(f.to) // it may describe a file that stays there
+	record.Refused = &strictRefusal{Recipe: f.ownRecipe, Source: f.source, flawReport: flaws}
+	f.addRecord(record)
+	return &incompleteError{flaws, notSaved}
+}
+
+// checkRefusal returns the error of [transcodeFile.refuseIncomplete] in an earlier run, if it still applies.
+func (f *transcodeFile) checkRefusal(ctx context.Context) error {
+	if !f.strict {
+		return nil
+	}
+	refused := f.records.find(f.to).Refused
+	if refused == nil {
+		return nil
+	}
+	_, recipe, err := f.readSubtitles()
+	if err != nil || refused.Recipe != recipe || !refused.Source.describes(ctx, f.from) {
+		return err
+	}
+	return &incompleteError{refused.flawReport, notSaved}
+}
+
+// acceptFinished takes over the flaws of an earlier result. With --strict, they are an error.
+func (f *transcodeFile) acceptFinished(record transcodeRecord) error {
+	f.flaws = record.flawReport
+	if f.strict && f.flaws.isIncomplete() {
+		return &incompleteError{f.flaws, "and stays at " + f.to + " from an earlier run"}
+	}
+	return nil
+}
