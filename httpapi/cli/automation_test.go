@@ -39,7 +39,7 @@ func TestAutomationCommands(t *testing.T) {
 		t.Errorf("transcode has not used the preset: got length %d, want more than 0", len(made))
 	}
 
-	prints("1 files of", "rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--dry-run")
+	prints("1 file of", "rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--dry-run")
 	rule := s.ok("rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--limit", "1GB")[:6]
 	nodetest.Eventually(t, "the rule has made a version", func() error {
 		if out := s.ok("rules", "show", rule); !strings.Contains(out, "1 versions") {

@@ -184,7 +184,7 @@ func (c PlaylistDropCmd) Run(env *Env) error {
 	var change api.PlaylistChange
 	for _, n := range c.Numbers {
 		if n < 1 || n > len(p.Entries) {
-			return Usage("there is no number %d in the playlist: it has %d files", n, len(p.Entries))
+			return Usage("there is no number %d in the playlist: it has %s", n, fileCount(len(p.Entries)))
 		}
 		change.Remove = append(change.Remove, p.Entries[n-1].ID)
 	}

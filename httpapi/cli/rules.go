@@ -76,7 +76,7 @@ func ruleResult(r api.Rule) string {
 }
 
 func previewText(p api.RulePreview) string {
-	text := fmt.Sprintf("%d files of %s", p.Files, size(p.InputBytes))
+	text := fileCount(p.Files) + " of " + size(p.InputBytes)
 	if p.Files > 0 {
 		text += fmt.Sprintf(" become roughly %s, in roughly %s", size(p.Bytes), formatDuration(max(1, p.Seconds)))
 	}
