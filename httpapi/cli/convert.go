@@ -39,6 +39,9 @@ type ConvertCmd struct {
 
 	known  api.Conversions // for the help
 	single bool            // the result is one job, not a list
+
+	formatWord string                   // the last argument, if that is the format
+	announced  map[string][]api.JobNote // job ID -> losses that were printed before the work
 }
 
 // Help is shown by --help.
@@ -98,6 +101,9 @@ func (c ConvertCmd) Run(env *Env) (err error) {
 	if err != nil {
 		return err
 	}
+	if c.Format == "" {
+		c.formatWord = format
+	}
 	options, err := conversionOptions(c.Flags, c.Option)
 	if err = cmp.Or(err, denied); err != nil {
 		return err
@@ -147,9 +153,12 @@ func (c ConvertCmd) Run(env *Env) (err error) {
 		}
 	}
 	if c.Wait || c.Estimate {
+		c.announced = c.announceLosses(env, s, ask, queued)
 		return errors.Join(append(refused, c.waitAll(env, s, queued))...)
 	}
-	return errors.Join(append(refused, c.print(env, asked, queued))...)
+	err = c.print(env, asked, queued)
+	c.announceLosses(env, s, ask, queued)
+	return errors.Join(append(refused, err)...)
 }
 
 func (c ConvertCmd) outputs() int { return 1 + len(c.Also) }

@@ -15,6 +15,7 @@ import (
 func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 	var errs []error
 	var incomplete incompleteList
+	var notes noteTally
 	ended := []api.Job{}
 	for _, q := range queued {
 		if q.JobID == "" {
@@ -41,7 +42,15 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
 		}
 		ended = append(ended, job)
-		if job.Status == api.Completed && flaws.isIncomplete() {
+		if job.Status != api.Completed {
+			continue
+		}
+		for _, n := range lostNotes(notesOf(job)) {
+			if !hasText(c.announced[job.ID], n.Text) {
+				c.printLines(env.Stderr, notes.add(labelNote, n.Text, q.InputFile))
+			}
+		}
+		if flaws.isIncomplete() {
 			c.printLines(env.Stderr, incomplete.add(incompleteResult{q.InputFile, job.OutputFile, flaws, c.Strict}))
 		}
 	}
@@ -52,6 +61,7 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 	if c.Strict && slices.ContainsFunc(ended, hidesFlaws) {
 		fmt.Fprintln(env.Stderr, hiddenFlawsWarning)
 	}
+	c.printLines(env.Stderr, notes.lines(len(queued)))
 	c.printLines(env.Stderr, incomplete.lines())
 	return errors.Join(errs...)
 }

@@ -26,6 +26,7 @@ func (c ConvertCmd) dryRun(env *Env, s *session, refs, inputs []string, ask api.
 		return err
 	}
 	var failures []error
+	advice := c.newAdviser()
 	for i := range len(inputs) * c.outputs() {
 		one, ref := ask, refs[i/c.outputs()]
 		one.InputFile = inputs[i/c.outputs()]
@@ -42,6 +43,10 @@ func (c ConvertCmd) dryRun(env *Env, s *session, refs, inputs []string, ask api.
 			failures = append(failures, env.printJSON(result))
 		default:
 			failures = append(failures, result.print(env.Stdout))
+			if i%c.outputs() == 0 { // the flags are not for --also
+				t := newTrial(s, one, planned.OutputFormat, planned.Options)
+				c.printLines(env.Stderr, advice.advise(env.ctx, t, lostNotes(planned.Notes)))
+			}
 		}
 	}
 	return errors.Join(failures...)
@@ -106,7 +111,12 @@ func (f *transcodeFile) showPlan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return f.report.planned(f.transcodePair, planned)
+	if err := f.report.planned(f.transcodePair, planned); err != nil || f.report.json {
+		return err
+	}
+	t := newTrial(f.session, ask, planned.OutputFormat, planned.Options)
+	f.report.printLines(f.report.adviser.advise(ctx, t, lostNotes(planned.Notes)))
+	return nil
 }
 
 func (r *transcodeReport) planned(pair transcodePair, planned api.ConversionPlan) (err error) {
@@ -140,10 +150,10 @@ func (r dryRunResult) print(w io.Writer) error {
 	}
 	err := table(w, rows)
 	for _, n := range r.Notes {
-		fmt.Fprintln(w, sanitize("Expected note: "+n.Text))
+		fmt.Fprintln(w, sanitize(labelExpected+": "+n.Text))
 	}
 	if r.Whole != "" {
-		fmt.Fprintln(w, sanitize("Not split: "+r.Whole))
+		fmt.Fprintln(w, sanitize(labelWhole+": "+r.Whole))
 	}
 	return err
 }

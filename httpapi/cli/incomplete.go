@@ -40,17 +40,6 @@ func (r flawReport) text() string {
 	return strings.Join(r.FlawNotes, " ")
 }
 
-// notesOf returns the notes of a job, without its flaws. An older mesh has only their texts.
-func notesOf(job api.Job) []api.JobNote {
-	notes := slices.Clone(job.NoteDetails)
-	if len(notes) == 0 {
-		for _, text := range job.Notes {
-			notes = append(notes, api.JobNote{Text: text, Lost: !strings.HasSuffix(text, " was copied without encoding.")})
-		}
-	}
-	return slices.DeleteFunc(notes, func(n api.JobNote) bool { return slices.Contains(job.Flaws, n.Code) })
-}
-
 // hidesFlaws reports whether a job has a note that an older mesh could not classify.
 func hidesFlaws(job api.Job) bool {
 	return slices.ContainsFunc(notesOf(job), func(n api.JobNote) bool { return n.Lost && n.Code == "" })

@@ -64,7 +64,12 @@ func (f *transcodeFile) convertDuringUpload(ctx context.Context, file io.ReaderA
 	if early.InputFile == "" {
 		return
 	}
-	for id := f.beginEarly(ctx, early.InputFile); id != ""; {
+	id := f.beginEarly(ctx, early.InputFile)
+	if id == "" {
+		return
+	}
+	f.announceLosses(ctx, id, early.InputFile)
+	for {
 		job, err := persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, id, 1) })
 		if job.Canceled && job.Error == "canceled" {
 			fail(jobError(job))

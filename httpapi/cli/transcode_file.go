@@ -134,6 +134,7 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 		return job, err
 	}
 	f.dropEarly(ctx, queued.JobID)
+	f.announceLosses(ctx, queued.JobID, f.input.ID)
 	for f.rejoins = mostRejoins; ; f.rejoins-- {
 		if job, err = f.finish(ctx, queued.JobID); !errors.Is(err, errResultAway) {
 			return job, err

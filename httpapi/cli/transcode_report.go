@@ -25,7 +25,11 @@ type transcodeReport struct {
 	began        time.Time
 	display      *screen.Display // prints all but JSON
 
+	advising chan struct{} // held while adviser is used, which takes requests
+	adviser  *adviser
+
 	mu       sync.Mutex // guards the fields below, and the output
+	notes    noteTally
 	total    transcodeSummary
 	passed   int64 // bytes of the sources that were skipped or failed
 	failures []error
@@ -66,7 +70,11 @@ type transcodeSummary struct {
 	incompleteList // they also count as converted, skipped or failed
 }
 
-func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
+func newTranscodeReport(env *Env, json bool, plan *transcodePlan) *transcodeReport {
+	formatHint := " and a destination that ends in .{format}"
+	if plan.intoFolder {
+		formatHint = ""
+	}
 	progress := env.Stderr
 	if json {
 		progress = io.Discard
@@ -75,10 +83,13 @@ func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
 		display: screen.NewDisplay(progress, progress),
 		env:     env,
 		json:    json,
-		folder:  folder,
+		folder:  plan.sourceInfo.IsDir(),
 		began:   time.Now(),
 		noticed: map[string]bool{},
 		total:   transcodeSummary{Nodes: map[string]int{}},
+
+		advising: make(chan struct{}, 1),
+		adviser:  newAdviser(formatHint),
 	}
 }
 
@@ -195,15 +206,20 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	if quality := qualityText(*job); quality != "" {
 		r.notice("  Quality: " + quality)
 	}
-	file := ""
-	if r.folder {
-		file = pair.from + ": "
-	}
 	for _, note := range notesOf(*job) {
-		r.notice("  Note: " + file + note.Text)
+		r.addNote(pair, labelNote, note.Text)
 	}
 	if job.Whole != "" {
-		r.notice("  Not split: " + file + job.Whole)
+		r.addNote(pair, labelWhole, job.Whole)
+	}
+}
+
+// addNote prints a note about a result. Those of a folder are counted for the summary.
+func (r *transcodeReport) addNote(pair transcodePair, label, text string) {
+	if r.folder {
+		r.printLines(r.notes.add(label, text, pair.from))
+	} else if !r.notes.wasExpected(text) {
+		r.notice("  " + label + ": " + text)
 	}
 }
 
@@ -213,6 +229,7 @@ func (r *transcodeReport) summary(leftOut map[string]int, format string, stopped
 	if r.json {
 		r.env.printJSON(r.total)
 	}
+	r.printLines(r.notes.lines(r.total.Converted))
 	r.printLines(r.total.lines(r.work.saved()))
 	if r.files+leftOut[alreadyConverted+format] == 0 {
 		return cmp.Or(stopped, WithCode(exitNotFound, errors.New("the source has no audio or video files to convert")))

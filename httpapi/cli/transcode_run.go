@@ -57,7 +57,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 	t := &transcoder{
 		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose+c.savedOptions, string(ask.Options)), overwrite: c.Overwrite,
 		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
-		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions, dry: c.DryRun, strict: c.Strict,
+		report: newTranscodeReport(env, c.JSON, plan), presetOptions: c.savedOptions, dry: c.DryRun, strict: c.Strict,
 	}
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
