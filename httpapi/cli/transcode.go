@@ -124,9 +124,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	return t.run(env.ctx)
 }
 
-// learnPreset adds the saved preset that --purpose names, if there is one, to the known purposes.
+// learnPreset adds the saved preset that --purpose names, if there is one, to the known purposes. It hides a built-in one.
 func (c *TranscodeCmd) learnPreset(env *Env, s *session) error {
-	if c.Purpose == "" || slices.ContainsFunc(c.known.Purposes, func(p api.Purpose) bool { return strings.EqualFold(p.Name, c.Purpose) }) {
+	if c.Purpose == "" {
 		return nil
 	}
 	all, err := s.Presets(env.ctx)
@@ -134,8 +134,9 @@ func (c *TranscodeCmd) learnPreset(env *Env, s *session) error {
 		return err
 	}
 	for _, p := range all {
-		if p.HasName(c.Purpose) {
-			c.known.Purposes, c.savedOptions = append(c.known.Purposes, api.Purpose{Name: c.Purpose, Format: p.Format}), string(p.Options)
+		if p.HasName(c.Purpose) && p.Source != api.BuiltInPreset {
+			c.known.Purposes = slices.Insert(c.known.Purposes, 0, api.Purpose{Name: c.Purpose, Format: p.Format})
+			c.savedOptions = string(p.Options)
 		}
 	}
 	return nil

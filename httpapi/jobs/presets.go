@@ -21,11 +21,13 @@ func presetOf(p *state.Preset) api.Preset {
 	return api.Preset{Name: p.DisplayName(), Source: source, Kind: p.Kind, Format: p.Format, Options: p.Options}
 }
 
-// allPresets returns the presets that the caller can use. Their own hide those for everybody.
+// allPresets returns the presets that the caller can use. Their own hide those for everybody, and both hide built-in ones.
 func (c call) allPresets() (all []api.Preset) {
 	all = []api.Preset{}
 	for _, p := range c.Formats.Purposes {
-		all = append(all, api.Preset{Name: p.Name, Source: api.BuiltInPreset, Kind: p.Kind, Format: p.Format, Options: p.Options, Label: p.Label})
+		if c.isBuiltIn(p.Name) {
+			all = append(all, api.Preset{Name: p.Name, Source: api.BuiltInPreset, Kind: p.Kind, Format: p.Format, Options: p.Options, Label: p.Label})
+		}
 	}
 	for _, owner := range []state.UserID{"", c.UserID()} {
 		first := len(all)
@@ -41,6 +43,15 @@ func (c call) allPresets() (all []api.Preset) {
 
 func (c call) listPresets() error { return c.SendJSON(api.PresetList{Presets: c.allPresets()}) }
 
+// laterBuiltIns are the names of built-in presets that users could already give to their own. They still can.
+var laterBuiltIns = []string{"av1"}
+
+// isReserved reports whether a name can only be that of a built-in preset.
+func (c call) isReserved(name string) bool {
+	return c.isBuiltIn(name) && !slices.Contains(laterBuiltIns, name)
+}
+
+// isBuiltIn reports whether a name means a built-in preset to the caller.
 func (c call) isBuiltIn(name string) bool {
 	if _, saved := c.View().Preset(c.UserID(), name); saved { // before malla had one of that name
 		return false
@@ -50,11 +61,13 @@ func (c call) isBuiltIn(name string) bool {
 
 // usePreset sets the preset of a conversion. field names where the request has its name, which may be empty.
 func (c call) usePreset(to *state.Conversion, field, name string) error {
-	if name = state.PresetKey(name); name == "" || c.isBuiltIn(name) {
+	if name = state.PresetKey(name); name != "" && !c.isReserved(name) {
+		c.CatchUp() // it may just have been saved on another node
+	}
+	if name == "" || c.isBuiltIn(name) {
 		to.Purpose = name
 		return nil
 	}
-	c.CatchUp() // it may just have been saved on another node
 	if p, ok := c.View().Preset(c.UserID(), name); ok {
 		to.Preset = &p
 		return nil
@@ -104,7 +117,7 @@ func (c call) savePreset() error {
 		}
 	}
 	switch {
-	case c.isBuiltIn(name):
+	case c.isReserved(name):
 		return state.InvalidField("name", "is that of a built-in preset: choose another, such as my-%s", name)
 	case ask.Format == "" && ask.BasedOn == "" && ask.Renames != "":
 		return state.Errorf(state.NotFound, "no such preset")
@@ -138,7 +151,7 @@ func (c call) renamedPreset(owner state.UserID, former, to string) (*state.Prese
 	old, found := c.View().Preset(owner, from)
 	other, isTaken := c.View().Preset(owner, to)
 	switch {
-	case found && old.Owner != owner, c.isBuiltIn(from):
+	case found && old.Owner != owner, c.isReserved(from):
 		return nil, state.InvalidField("renames", "must be one of your own presets or, with everybody, one for all users")
 	case !found:
 		return nil, nil
@@ -164,7 +177,7 @@ func (c call) deletePreset() error {
 	if everybody != "" && everybody != "true" && everybody != "false" {
 		return state.InvalidField("everybody", "must be true or false")
 	}
-	if c.isBuiltIn(name) {
+	if c.isReserved(name) {
 		return state.Errorf(state.Conflict, "a built-in preset cannot be deleted")
 	}
 	owner, err := c.presetOwner(everybody == "true")
@@ -172,6 +185,9 @@ func (c call) deletePreset() error {
 		return err
 	}
 	c.CatchUp() // the caller's own may just have been saved on another node
+	if c.isBuiltIn(name) {
+		return state.Errorf(state.NotFound, "a built-in preset cannot be deleted")
+	}
 	if p, ok := c.View().Preset(c.UserID(), name); ok && p.Owner == "" && owner != "" {
 		return state.InvalidField("everybody", "must be set to delete this preset, because it is offered to all users")
 	}

@@ -50,8 +50,8 @@ export const optionAbout = (name) => known.value.options.find((option) => option
 /** @param {Format} format */
 export const formatText = ({ name, text = '' }) => [name.toUpperCase(), say('format.' + name, text)].filter(Boolean).join(' – ');
 
-/** @param {Purpose} purpose */
-export const purposeText = ({ name, label, text }) => say('purpose.' + name, label || text || name);
+/** A saved preset has only its name, also if a built-in one has that too. @param {Purpose} purpose */
+export const purposeText = ({ name, label, text }) => (label || text ? say('purpose.' + name, label || text || name) : name);
 
 /** @param {string} name of an option */
 export const optionText = (name) => say('option.' + name, optionAbout(name)?.label ?? name);
