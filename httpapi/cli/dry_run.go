@@ -77,6 +77,9 @@ func (t *transcoder) dryRun(ctx context.Context) (err error) {
 		f := &transcodeFile{transcoder: t, transcodePair: pair}
 		finished, err := f.checkDestination(work)
 		if !finished && err == nil {
+			finished, err = f.review(work)
+		}
+		if !finished && err == nil {
 			err = f.showPlan(work)
 		}
 		switch {

@@ -34,11 +34,14 @@ func (h *headStart) take() (job string) {
 	return job
 }
 
+// mayBeginEarly reports whether the source is sent to be converted.
+func (f *transcodeFile) mayBeginEarly() bool { return !f.ask.Estimate && !f.dry && f.unreviewed == nil }
+
 // beginEarly requests the conversion of an input that may turn out wrong. It returns the ID of the job, or "".
 func (f *transcodeFile) beginEarly(ctx context.Context, input string) string {
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a job that nobody knows would stay
 	defer cancel()
-	if ctx.Err() != nil || f.ask.Estimate || f.dry {
+	if ctx.Err() != nil || !f.mayBeginEarly() {
 		return ""
 	}
 	queued, err := f.session.Convert(asking, f.request(input))

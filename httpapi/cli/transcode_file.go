@@ -44,6 +44,9 @@ type transcodeFile struct {
 
 	outdated  bool // see [transcodeFile.isOutdated]
 	fullAudio bool // see [transcodeFile.hasFullAudio]
+
+	unreviewed *transcodeRecord // of the destination, until [transcodeFile.review] has decided about it
+	mark       reviewMark       // for the next record
 }
 
 var (
@@ -180,6 +183,9 @@ func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err
 	if err := f.refuseIncomplete(ctx, job); err != nil {
 		return job, err
 	}
+	if preserves(job.Options) {
+		f.mark = markFinal
+	}
 	f.flaws = flawsOf(job)
 	f.fullAudio = f.hasFullAudio(job)
 	err = f.save(ctx, *job.Result)
@@ -253,7 +259,7 @@ func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
 	}
 	if !f.reused {
 		f.dropEarly(ctx, "")
-		if f.input, err = f.upload(ctx, f.size >= earlyFile && !f.ask.Estimate && !f.dry); err != nil {
+		if f.input, err = f.upload(ctx, f.size >= earlyFile && f.mayBeginEarly()); err != nil {
 			return withoutPath(err)
 		}
 	}

@@ -26,6 +26,8 @@ type transcodeRecord struct {
 
 	FullAudio bool `json:"full_audio,omitempty"` // see [transcodeFile.hasFullAudio]
 
+	Reviewed reviewMark `json:"reviewed,omitempty"`
+
 	flawReport
 	Refused *strictRefusal `json:"refused,omitempty"` // a later result that did not get this name
 

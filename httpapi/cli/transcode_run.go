@@ -36,6 +36,9 @@ type transcoder struct {
 
 	presetOptions string // JSON
 
+	reviews   bool        // earlier results may need a [transcodeFile.review]
+	upgrading atomic.Bool // a review has found that the mesh cannot preserve all yet
+
 	window    transcodeWindow
 	sending   *semaphore.Weighted // of uploadLanes
 	company   *semaphore.Weighted // of mostFiles; a file that needs all the storage takes it all
@@ -63,6 +66,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
 	}
 	plan.records = t.records
+	t.reviews = c.reviewsResults(ask.Purpose)
 	return t
 }
 
@@ -136,15 +140,24 @@ func (t *transcoder) start(ctx context.Context, stop context.CancelCauseFunc, ru
 		f.candidates = known[f.size]
 		running.Go(func() {
 			defer leave()
-			switch job, err := f.convert(ctx); {
+			switch job, err := f.process(ctx); {
 			case err != nil && (ctx.Err() != nil || stopsAll(err)):
 				t.resumable.Store(true)
 				stop(fmt.Errorf("%s: %w", sanitize(f.from), err))
 			default:
-				t.report.ended(f, &job, err)
+				t.report.ended(f, job, err)
 			}
 		})
 	}
+}
+
+// process returns the job that has made the destination, or nil if an earlier result stays.
+func (f *transcodeFile) process(ctx context.Context) (*api.Job, error) {
+	if finished, err := f.review(ctx); finished || err != nil {
+		return nil, err
+	}
+	job, err := f.convert(ctx)
+	return &job, err
 }
 
 // stopsAll reports whether the other files would fail in the same way.

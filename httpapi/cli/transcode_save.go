@@ -49,6 +49,10 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 			f.report.noticeOnce("An older malla gave surround sound too low a bit rate. Those files are converted again.")
 			return false, nil
 		}
+		if f.reviews && record.Reviewed != markFinal {
+			f.unreviewed = &record
+			return false, nil
+		}
 		return true, f.acceptFinished(record)
 	case protected && !ours:
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
@@ -181,7 +185,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 	}
 	f.completeSourceDigest(ctx)
 	record := transcodeRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
-	record.flawReport = f.flaws
+	record.flawReport, record.Reviewed = f.flaws, f.mark
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))
 	}
