@@ -12,7 +12,7 @@ import (
 
 // errorLine matches a message of FFmpeg, and the name of the part that printed it. Other lines come from
 // the system or a library, and say nothing about the file.
-var errorLine = regexp.MustCompile(`^\[([^ \]]+)|^Error |Invalid data|Input/output error|corrupt|prematurely`)
+var errorLine = regexp.MustCompile(`^\[([^ \]]+)|^[Ee]rror |Invalid data|Input/output error|corrupt|prematurely`)
 
 // harmlessLine matches messages that leave the shown frames intact. H.264 mentions the frames before a
 // recovery point when it starts there, and shows none that depend on them. SEI is not part of the picture.

@@ -45,7 +45,7 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 		} else {
 			err = cmp.Or(checkEditList(c.Plan, c.Out.Info, copied, c.Run.Frames), Output(c.Plan, c.Out.Info))
 		}
-		if !strict && errors.Is(err, ffmpeg.ErrShort) {
+		if errors.Is(err, ffmpeg.ErrShort) && (!strict || c.Damage.EndsBadly) {
 			short, err = true, nil // a damaged input is converted as far as possible
 		}
 		if err != nil {

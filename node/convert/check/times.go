@@ -74,9 +74,10 @@ func (c Comparison) flaws() []flaw {
 
 // audioFlaws finds gaps and missing channels.
 func (c Comparison) audioFlaws(p plan.StreamPair) (all []flaw) {
-	in, _ := c.In.TimesOf(p.In)
+	in, exact := c.In.TimesOf(p.In)
 	t, _ := c.Out.TimesOf(p.Out)
-	inherited := c.Plan.KeepsGaps(p.In) && (c.Joined || math.Abs(t.Drift-in.Drift) <= MaxUneven) // [encode.Encoder.Audio] has judged what is joined
+	damagedMatroska := c.Plan.Preserve && !exact && c.In.Container == media.Matroska // its timestamps are copied as they are
+	inherited := c.Plan.KeepsGaps(p.In) && (c.Joined || damagedMatroska || math.Abs(t.Drift-in.Drift) <= MaxUneven) // [encode.Encoder.Audio] has judged what is joined
 	if t.Drift > MaxUneven && !c.Plan.Verbatim && !inherited {
 		n := note.AudioUneven.With(p.Name, note.Decimal(t.Drift, 2))
 		all = append(all, flaw{note: n, of: p.In})

@@ -177,6 +177,19 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 	}
 }
 
+func TestDamageDoesNotCostTheAudioItsCodec(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	film := mediatest.Read(t, ffmpegtest.Make(t, "in.mkv", strings.Fields(damageFilm+damageH264+"-c:a ac3")...))
+	for want, change := range map[string]func([]byte) []byte{"part_missing": zeroed(5, 8), "ends_early": cutOff(9)} {
+		in := mediatest.Write(t, "in.mkv", change(slices.Clone(film)))
+		report, _, codes, err := notesOf(t, ffmpegtest.Runner(t), in, "mkv", spec.Options{Preset: "ultrafast", Preserve: spec.On})
+		if err != nil || codes != want || !report.Copied.Sound {
+			t.Errorf("got %q and %v, want a copy of the audio, and only the flaw %s", note.Texts(report.Notes), err, want)
+		}
+	}
+}
+
 // withDuration returns the change that gives a Matroska film of 12 seconds another duration in its header and its tags.
 func withDuration(seconds int) func([]byte) []byte {
 	return func(b []byte) []byte {

@@ -31,6 +31,23 @@ func streamed(t *testing.T, r *ffmpeg.Runner, in string) string {
 	return p.Output
 }
 
+// These fail only with FFmpeg 7 and later.
+func TestColorTagsThatFiltersRefuseAreStreamed(t *testing.T) {
+	t.Parallel()
+	suite.Slow(t)
+	r := ffmpegtest.Runner(t)
+	for name, tags := range ffmpegtest.OddColors {
+		t.Run(name, func(t *testing.T) {
+			if ffmpegtest.IsVersion5() {
+				suite.LongExcept(t, "YCgCo")
+			}
+			if got := ffmpegtest.Probe(t, r, streamed(t, r, ffmpegtest.WithColors(t, tags))).Duration; got < 1.5 {
+				t.Errorf("got a clip of %v s, want 2 s", got)
+			}
+		})
+	}
+}
+
 func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 	t.Parallel()
 	suite.Slow(t)

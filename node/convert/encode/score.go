@@ -85,7 +85,8 @@ func scoreArgs(a attempt, c media.Container, key string) []string {
 			times += ",scale=ceil(iw/64)*64:ih:flags=neighbor,setsar=1,copy"
 		}
 	}
-	plain := ffmpeg.PlainColorFilter(v.Source) + "settb=1/" + rate + ",setpts=N" + times + ",setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
+	const untagged = ",setparams=range=tv:colorspace=unknown" // as in the pipe
+	plain := ffmpeg.PlainColorFilter(v.Source) + "settb=1/" + rate + ",setpts=N" + times + untagged
 	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
 		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
 	},

@@ -19,6 +19,7 @@ func wantVideoTraits(t *testing.T, r *ffmpeg.Runner, want media.Traits, paths ..
 	t.Helper()
 	for _, path := range paths {
 		got, _ := ffmpegtest.Probe(t, r, path).Video()
+		got.OpenEnded = false // as every clip is; it says nothing about the video
 		for i, share := range want.Sphere.Bounds {
 			if mediatest.Near(got.Sphere.Bounds[i], share, 0.01) { // ffprobe rounds to pixels
 				got.Sphere.Bounds[i] = share

@@ -94,15 +94,15 @@ export const notes = {
   hardware_failed: 'El codificador por hardware falló, así que el vídeo se codificó por software.',
   openh264_used: 'El vídeo se codifica con OpenH264 porque ningún nodo disponible tiene libx264. El archivo es mayor con la misma calidad.',
   ends_early: 'El resultado termina a los {got} s de {want} s: a partir de ahí el archivo está dañado o incompleto.',
-  part_missing: 'El archivo está dañado: faltan {seconds} s en {at}.',
-  decoding_errors: 'El archivo está dañado: tiene errores en {at}.',
-  more_damage: 'El archivo está dañado en {places} puntos más hasta {at}, donde faltan {seconds} s.',
   ends_before_header: 'El resultado termina a los {got} s, pero la cabecera del archivo indica {want} s. Es un error, o el archivo está incompleto.',
   wrong_end: '{track} termina a los {got} s en vez de a los {want} s.',
   audio_uneven: '{track} tiene huecos o solapamientos de {seconds} s, así que algunos reproductores pierden la sincronía.',
   silence_added: '{track} tiene {seconds} s de silencio donde el original tiene sonido.',
   channels_missing: '{track} tiene {got} de {want} canales.',
   cues_missing: '{track} perdió {count} de sus {total} entradas.',
+  part_missing: 'El archivo está dañado: faltan {seconds} s en {at}.',
+  decoding_errors: 'El archivo está dañado: tiene errores en {at}.',
+  more_damage: 'El archivo está dañado en {places} puntos más hasta {at}, donde faltan {seconds} s.',
 };
 
 /** For the argument track. A number may follow. */
