@@ -48,8 +48,8 @@ finished files and segments are not encoded twice. If you have not logged in to 
 the command uses this machine, and with --invite any other that joins it.
 
     malla transcode holiday.mov holiday.mp4
-    malla transcode film.mkv small.mkv --video-codec av1 --audio-languages en,es
-    malla transcode film.mkv small.mkv --video-codec av1 --invite
+    malla transcode film.mkv small.mkv --video-codec av1 --hdr keep --audio-languages en,es
+    malla transcode film.mkv small.mkv --video-codec av1 --hdr keep --invite
     malla transcode ~/Music ~/Phone --format opus
 ` + formatsHelp(c.known)
 }
