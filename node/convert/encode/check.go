@@ -19,7 +19,8 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 	info := nonVideoInfo(a)
 	switch {
 	case a.skipVideo && info.Container == tagsOnly:
-		return nil
+		_, err = e.findDamage(ctx, a, c, report)
+		return err
 	case a.skipVideo:
 		c.Shift = float64(nonVideoTarget(a).shift) / 1e6
 	default:

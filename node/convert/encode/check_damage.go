@@ -49,9 +49,19 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		search.searched = true
 	}
 
-	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages), a.plan.From, a.plan.To)
+	end, err := a.zeroEnd(ctx)
+	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages, end), a.plan.From, a.plan.To)
 	report.Damage = damage.Merge(found.Spots)
-	return found, nil
+	return found, err
+}
+
+func (a attempt) zeroEnd(ctx context.Context) ([]damage.Spot, error) {
+	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return damage.ZeroEnd(in, a.Info)
 }
 
 // findForeignDamage is [Encoder.findDamage] for an output from another machine, whose release may not look for damage.

@@ -133,6 +133,8 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 		{"start.mp4", damageFilm + damageH264, zeroed(0.002, 3), quickly, "part_missing", 0, 3.5, false},
 		{"end.mkv", damageFilm + damageH264 + "-c:a ac3", zeroed(9, 12), quickly, "ends_early", 0, 0, false},
 		{"end.mp4", damageFilm + damageH264 + "-movflags +faststart", zeroed(9, 12), quickly, "ends_early", 0, 0, false},
+		{"end.ts", damageFilm + damageH264 + "-c:a ac3", zeroed(9, 12), quickly, "part_missing", 9, 3, true},
+		{"silent end.vob", damageVideo + "-c:v mpeg2video -q:v 2", zeroed(9, 12), quickly, "part_missing", 9, 3, true},
 		{"cut.mp4", damageFilm + damageH264 + "-movflags +faststart", cutOff(9), quickly, "ends_early", 0, 0, false},
 		{"early.mkv", bitmaps + damageFilm + damageH264 + "-c:s copy -map 1 -map 2 -map 0", hole, quickly, "part_missing", 5, 3.5, false},
 		{"early end.mkv", bitmaps + damageFilm + damageH264 + "-c:s copy -map 1 -map 2 -map 0", cutOff(3), quickly, "ends_early", 0, 0, false},
