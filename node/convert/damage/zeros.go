@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"io"
 	"sort"
-
-	"malla/node/media"
 )
 
 // An unfinished download has zeros where its bytes have not arrived. A sampler looks for them in a few places.
@@ -38,23 +36,13 @@ func HasZeros(f io.ReaderAt, size int64) (bool, error) {
 	return false, s.err
 }
 
-// ZeroEnd returns the spot of a file that ends in zeros, if only its packets tell its duration. Such a file seems whole,
-// since its packets just stop. The missing seconds follow from the bit rate. Its errors are those of f.
-func ZeroEnd(f io.ReaderAt, info media.Info) ([]Spot, error) {
-	s, count := sampler{file: f}, int(info.Size/sampleBytes)
-	sample := func(i int) bool { return s.isZero(info.Size - int64(i+1)*sampleBytes) } // from the end
-	byPackets := info.Container.IsMPEG() || info.Container.IsRawVideo()
-	if !byPackets || count == 0 || !sample(0) {
-		return nil, s.err
+// zeroShare returns the share of a file that the zeros at its end take. Its errors are those of f.
+func zeroShare(f io.ReaderAt, size int64) (float64, error) {
+	s, count := sampler{file: f}, int(size/sampleBytes)
+	hasData := func(i int) bool { return !s.isZero(size - int64(i+1)*sampleBytes) } // from the end
+	if count == 0 || hasData(0) {
+		return 0, s.err
 	}
-
-	share := float64(sort.Search(count-1, func(i int) bool { return !sample(i) })) / float64(count)
-	end := info.Duration
-	if info.Estimated { // from the size
-		end *= 1 - share
-	}
-	if missing := end * share / (1 - share); missing >= near { // less may be a recorder's padding
-		return []Spot{{From: end, To: end, Missing: missing}}, s.err
-	}
-	return nil, s.err
+	share := float64(sort.Search(count-1, hasData)) / float64(count)
+	return share, s.err
 }

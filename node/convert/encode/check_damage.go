@@ -49,19 +49,19 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		search.searched = true
 	}
 
-	end, err := a.zeroEnd(ctx)
+	end, err := a.missingEnd(ctx)
 	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages, end), a.plan.From, a.plan.To)
 	report.Damage = damage.Merge(found.Spots)
 	return found, err
 }
 
-func (a attempt) zeroEnd(ctx context.Context) ([]damage.Spot, error) {
+func (a attempt) missingEnd(ctx context.Context) ([]damage.Spot, error) {
 	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	return damage.ZeroEnd(in, a.Info)
+	return damage.MissingEnd(in, in.Size, a.Info)
 }
 
 // findForeignDamage is [Encoder.findDamage] for an output from another machine, whose release may not look for damage.

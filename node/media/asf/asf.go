@@ -4,6 +4,7 @@ package asf
 import (
 	"encoding/binary"
 
+	"malla/node/media"
 	"malla/node/media/internal/binio"
 	"malla/node/media/internal/demux"
 )
@@ -43,4 +44,18 @@ func Outline(o *demux.Outliner) {
 func FirstPacket(r *binio.Reader) int64 {
 	const dataHead = 50 // has the ID of the file, which editors renew
 	return r.OffsetAt(16) + dataHead
+}
+
+// DeclaredPackets returns the bytes that the data object should take, which may reach beyond the end of the file.
+func DeclaredPackets(r *binio.Reader) media.Span {
+	const guid, largest = 16, 1 << 48
+	size := func(object int64) int64 {
+		b := r.Read(object+guid, 8)
+		if b == nil || binary.LittleEndian.Uint64(b) > largest {
+			return 0
+		}
+		return int64(binary.LittleEndian.Uint64(b))
+	}
+	data := size(0)
+	return media.Span{From: data, To: data + size(data)}
 }

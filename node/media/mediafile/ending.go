@@ -4,9 +4,11 @@ import (
 	"io"
 
 	"malla/node/media"
+	"malla/node/media/asf"
 	"malla/node/media/internal/binio"
 	"malla/node/media/matroska"
 	"malla/node/media/mp4"
+	"malla/node/media/riff"
 )
 
 // AddEnding adds the traits that say how an MP4 or Matroska file ends: whether it declares its size, and whether its last
@@ -31,4 +33,22 @@ func AddEnding(f io.ReaderAt, size int64, info *media.Info) {
 	if seconds := last.To - last.From; film != nil && seconds > shortestHold && (film.FPS == 0 || seconds*film.FPS > 1.5) {
 		film.HeldUntil = last.To
 	}
+}
+
+// MissingShare returns which share of its packets a file lacks because it was cut off, if its duration does not show that.
+// For AVI, WAV and Windows Media, FFmpeg reports the duration of what is left. It returns only read errors.
+func MissingShare(f io.ReaderAt, size int64, c media.Container) (float64, error) {
+	r, least := binio.NewReader(f, size), 0.0
+	var packets media.Span
+	switch c {
+	case media.AVI, media.WAV:
+		packets = riff.DeclaredPackets(r)
+	case media.ASF:
+		packets, least = asf.DeclaredPackets(r), 0.045 // up to there, FFmpeg believes the header
+	}
+
+	if share := float64(packets.To-size) / float64(max(1, packets.To-packets.From)); share > least && share < 1 {
+		return share, r.Err
+	}
+	return 0, r.Err
 }

@@ -92,3 +92,22 @@ func PacketSpan(r *binio.Reader, container media.Container, start int64) (s medi
 	})
 	return s
 }
+
+// DeclaredPackets returns the bytes that the packets of an AVI or WAV file should take, which may reach beyond its end. It is
+// empty if the writer did not know. For an AVI over 1 GB, it has only those of the first gigabyte.
+func DeclaredPackets(r *binio.Reader) media.Span {
+	const unknown = 0x7f000000 // programs that write to a pipe declare about 2 or 4 GB
+	for at, n := riff.head, 0; n < media.MaxSpans; n++ {
+		b := r.Read(at, 12)
+		if b == nil {
+			break
+		}
+		length := int64(riff.order.Uint32(b[4:]))
+		isPackets := string(b[:4]) == riff.audioID || string(b[:4])+string(b[8:]) == "LISTmovi"
+		if isPackets && length < unknown {
+			return media.Span{From: at + 8, To: at + 8 + length}
+		}
+		at += 8 + length + length%riff.align
+	}
+	return media.Span{}
+}
