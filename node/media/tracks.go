@@ -15,6 +15,7 @@ const (
 	Empty          Unused = "empty"      // it is declared, but has no content; nothing is lost
 	Thumbnails     Unused = "thumbnails" // a still or a preview of the video
 	Channel        Unused = "channel"    // it is heard as a channel of an earlier track; nothing is lost
+	Ended          Unused = "ended"      // only in a plan: it ends before the requested range, but keeps its number
 )
 
 // Audio returns the main audio track: the default one, or else the first. It picks an audio

@@ -9,7 +9,7 @@ import (
 
 // unusedReasons explains the streams that are never converted.
 var unusedReasons = map[media.Unused]Reason{
-	media.OtherProgramme: becauseOtherProgramme, media.Empty: becauseEmptyTrack, media.Channel: becauseMergedChannel,
+	media.OtherProgramme: becauseOtherProgramme, media.Empty: becauseEmptyTrack, media.Channel: becauseMergedChannel, media.Ended: becauseEmptyTrack,
 }
 
 func droppedTrack(why Reason) Track { return Track{Action: Drop, Reason: why} }
