@@ -85,8 +85,10 @@ func withAudioTimes(p plan.Plan, in check.Description) (_ media.Info, notes []no
 		case !p.IsTrimmed() && t.Start > sound.Start+ffmpeg.SlackSeconds:
 			info.Streams[i].Start, info.Streams[i].Duration = t.Start, t.End-t.Start
 		case p.Format.Kind == media.Video && p.From > 0 && t.End <= p.From+min(0, in.StartTime()):
-			info.Streams[i].Unused = media.Empty
-			notes = []note.Note{note.AudioOutsideRange.With()}
+			info.Streams[i].Unused = media.Ended
+			if slices.ContainsFunc(p.Tracks.Sounds(), func(kept media.Stream) bool { return kept.Index == sound.Index }) {
+				notes = []note.Note{note.AudioOutsideRange.With()}
+			}
 		}
 	}
 	return info, notes

@@ -12,9 +12,9 @@ import (
 
 // With the options audio and subtitle, users list the tracks of the output themselves.
 
-// soundTracks returns the audio tracks that malla can decode.
+// soundTracks returns the audio tracks that malla can decode, as users count them.
 func soundTracks(info media.Info) []media.Stream {
-	return slices.DeleteFunc(slices.Clone(info.Streams), func(s media.Stream) bool { return !s.IsAudio() })
+	return slices.DeleteFunc(slices.Clone(info.Streams), func(s media.Stream) bool { return !s.IsAudio() && s.Unused != media.Ended })
 }
 
 // findSound returns the audio track with a number, or the main one in a language.
@@ -24,7 +24,7 @@ func findSound(info media.Info, source spec.TrackSource) (media.Stream, bool) {
 		return withAudioIn(info, string(source)).Audio()
 	}
 	if all := soundTracks(info); n <= len(all) {
-		return all[n-1], true
+		return all[n-1], all[n-1].IsAudio()
 	}
 	return media.Stream{}, false
 }
