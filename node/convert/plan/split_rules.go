@@ -88,6 +88,8 @@ var earlyRules = []func(splitter) string{
 			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
 		case p.Format.Container == media.Matroska && s.plan.Tracks.HasNonVideo() && len(s.plan.Tracks.Sounds())+len(s.plan.Tracks.Subtitles()) == 0:
 			return inOnePiece + "It has attached files but no audio." // FFmpeg cannot read Matroska without tracks
+		case p.Format.Container == media.MOV && p.KeepsChapters() && p.Tracks.Cover() != nil && len(p.Tracks.Kept("audio", "subtitle")) == 0:
+			return inOnePiece + "It has a cover and chapters but no audio." // without a track, FFmpeg reads chapters as subtitles
 		case p.Video.Codec.Name == spec.FFV1.Name:
 			return "FFV1 keeps the original pixel format, which may change within the video."
 		}

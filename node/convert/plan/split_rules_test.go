@@ -90,3 +90,14 @@ func TestSplitOnlyWhatCanBeJoinedExactly(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitLeavesASilentMP4WithACoverAndChaptersWhole(t *testing.T) {
+	info, _ := plantest.Feature720(60)
+	info.Streams = []media.Stream{info.Streams[0], {Index: 1, Type: "video", Codec: "mjpeg", Width: 64, Height: 64, Cover: true}}
+	for chapters, want := range map[int]string{0: "", 2: "a cover and chapters"} {
+		info.Chapters = chapters
+		if why := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info).WhyUnsplit(1e9, nil); !plantest.IsReason(why, want) {
+			t.Errorf("%d chapters: got %q, want %q", chapters, why, want)
+		}
+	}
+}
