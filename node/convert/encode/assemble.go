@@ -93,6 +93,22 @@ type Join struct {
 	Parts    []string        // absolute path of each segment's file
 	Rest     string          // absolute path of the output of [Encoder.Audio]
 	Damage   []damage.Spot   // from the reports of all these
+
+	leads map[int]int64 // number of a part -> its [leadOf]
+}
+
+// leadOf returns the microseconds from the start of a part to its first frame. FFmpeg joins parts by their starts. A
+// trim can begin between two frames, and a timecode track then starts before the video.
+func leadOf(part ffmpeg.Timing) int64 {
+	const ignoredFrom = 1_000_000 // FFmpeg does not count a data track that is so early
+	film := part.Film()
+	if len(film.Times) == 0 || len(part.Media()) == len(part.Streams) {
+		return 0
+	}
+	if lead := media.Rescale(film.Times[0], film.Base, media.Microseconds); lead > 0 && lead < ignoredFrom {
+		return lead
+	}
+	return 0
 }
 
 func (j Join) check(x media.Index) error {
@@ -121,7 +137,8 @@ func (j Join) list(x media.Index, r *ffmpeg.Runner) (string, error) {
 		// Within quotes, only the quote is special. The backslashes of Windows are not.
 		fmt.Fprintf(&b, "file 'file:%s'\n", strings.ReplaceAll(path, `'`, `'\''`))
 		if i+1 < len(j.Segments) {
-			fmt.Fprintf(&b, "duration %s\n", ffmpeg.TimeText(frameOffset(x, j, s.To)-frameOffset(x, j, s.From)))
+			start, next := frameOffset(x, j, s.From)-j.leads[i], frameOffset(x, j, s.To)-j.leads[i+1]
+			fmt.Fprintf(&b, "duration %s\n", ffmpeg.TimeText(next-start))
 		}
 		if i > 0 && r.ConcatTakesOptions() {
 			b.WriteString("option codec_whitelist " + ffmpeg.NoDecoders + "\n")
@@ -146,7 +163,7 @@ func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
 	}
 	film, _ := a.Info.Video()
 	rest := nonVideoTarget(a)
-	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds)
+	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds) - j.leads[0]
 	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", "-seek_timestamp", "1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
 	args = append(args, partsGuardArgs...)
 	args = append(args, "-safe", "0", "-i", "file:"+list)

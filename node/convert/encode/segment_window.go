@@ -135,12 +135,13 @@ func (e *Encoder) indexWindows(ctx context.Context, a attempt, x media.Index, j 
 	if a.plan.Video.FPS != 0 {
 		made.Rate = t.Base.Inverse()
 	}
-	j.Segments = slices.Clone(j.Segments)
+	j.Segments, j.leads = slices.Clone(j.Segments), map[int]int64{}
 	for i, s := range j.Segments {
 		part, err := e.runner.ListPackets(ctx, j.Parts[i], partOf(a).container)
 		if err != nil {
 			return made, j, err
 		}
+		j.leads[i] = leadOf(part)
 		from := len(made.Pictures)
 		for _, at := range check.Place(t, s, part.Film()) {
 			made.Pictures = append(made.Pictures, at-t.Skip)
