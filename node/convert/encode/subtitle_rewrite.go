@@ -43,7 +43,7 @@ func mayNeedRewrite(s plan.Track, in check.Description) bool {
 func (a attempt) subtitleDir() string { return a.Output + ".subtitles" }
 
 // rewriteSubtitles writes the tracks that need it to [attempt.subtitleDir], which the caller removes.
-// It drops closed captions that have no text. The notes say if positions or colours are lost.
+// It drops closed captions that have no text. The notes say if positions, colours or subtitles at a cut are lost.
 func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Description) (attempt, []note.Note, error) {
 	a.subtitleFiles = map[int]string{}
 	source := subtitles.Source{Dir: a.subtitleDir(), Input: append(a.GuardArgs(), "-i", a.Source()), Info: a.Info, Names: a.Inputs(), Urgency: a.Urgency,
@@ -53,8 +53,13 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 			source.Tracks = append(source.Tracks, sub.Stream)
 		}
 	}
-	if len(source.Tracks) == 0 {
-		return a, nil, nil
+	var notes []note.Note
+	cut, err := e.cutsUnreadCue(ctx, a, in, source.Tracks)
+	if cut {
+		notes = append(notes, note.CuesOutsideRange.With())
+	}
+	if err != nil || len(source.Tracks) == 0 {
+		return a, notes, err
 	}
 	if err := os.MkdirAll(source.Dir, 0o700); err != nil {
 		return a, nil, fmt.Errorf("write subtitles: %w", err)
@@ -65,6 +70,9 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 	}
 	kept, moved, faded := a.tracks.Without("subtitle"), false, false
 	for _, sub := range withCaptionChannels(a.tracks.Subtitles(), tracks) {
+		if slices.ContainsFunc(subtitles.CuesOf(tracks[sub.Index]), a.cueCrossesCut) {
+			notes = note.Add(notes, note.CuesOutsideRange.With())
+		}
 		if copiesFile(sub) {
 			kept, a.subtitleFiles[sub.Index] = append(kept, sub), filepath.Join(source.Dir, subtitles.FileName(sub.Stream))
 			text, err := source.OwnText(ctx, sub.Stream)
@@ -73,13 +81,14 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 			}
 			continue
 		}
-		marked, coloured := subtitles.MarkColours(tracks[sub.Index])
+		selected := slices.DeleteFunc(slices.Clone(tracks[sub.Index]), a.isOutsideRange)
+		marked, coloured := subtitles.MarkColours(selected)
 		if sub.Encoder != "mov_text" {
-			marked = tracks[sub.Index]
+			marked = selected
 		}
 		cues := subtitles.CuesOf(marked)
 		placed := slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return c.Place != "" })
-		differs := sub.IsCaptions() || sub.IsOwnText() || len(cues) < len(tracks[sub.Index]) ||
+		differs := sub.IsCaptions() || sub.IsOwnText() || len(cues) < len(selected) ||
 			slices.ContainsFunc(tracks[sub.Index], func(s subtitle.Cue) bool { return s.Drawn })
 		differs = differs || sub.Codec == "webvtt" // FFmpeg keeps blank lines, at which players of SubRip stop reading
 		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return a.overruns(c.From.Seconds(), c.To.Seconds()) })
@@ -107,7 +116,6 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 		moved = moved || placed && sub.Encoder != "webvtt" && !sub.IsCaptions() && subtitles.Format(sub.Stream) != "ass" // which has a note of its own
 		faded = faded || coloured && sub.Encoder != "mov_text"
 	}
-	var notes []note.Note
 	if moved {
 		notes = append(notes, note.PositionsMissing.With())
 	}

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"malla/node/convert/note"
-	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
 	"malla/node/ffmpeg"
@@ -116,9 +114,8 @@ func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
 			}
 		})
 	}
-	if notes, want := note.Texts(plan.New(spectest.To("mkv", spec.Options{From: 1}), ffmpegtest.Probe(t, r, in)).Notes()),
-		"Subtitles that overlap the start or end of the selected range were left out."; !slices.Contains(notes, want) {
-		t.Errorf("notes %q, want %q in it", notes, want)
+	if _, _, codes, err := notesOf(t, r, in, "mkv", spec.Options{From: 1, Preset: "ultrafast"}); err != nil || codes != "cues_outside_range" {
+		t.Errorf("got the notes %q, %v, want cues_outside_range", codes, err)
 	}
 }
 

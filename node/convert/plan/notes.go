@@ -32,9 +32,6 @@ func (p Plan) Notes() []note.Note {
 	if p.EncodesVideo() && !p.Video.Codec.Lossless {
 		all = append(all, p.StreamNotes(StreamPair{In: p.Video.Source, Out: p.Video.encoded()})...)
 	}
-	if len(p.Tracks.Subtitles()) > 0 && p.IsTrimmed() {
-		all = append(all, note.CuesOutsideRange.With())
-	}
 	return slices.Concat(all, encodedSubtitleNotes(p), metadataNotes(p, format))
 }
 
@@ -111,7 +108,8 @@ func encodedAudioNotes(p Plan) (out []note.Note) {
 		if p.Format.Kind == media.Video && isLossless(sound) && !p.Findings.Joined && codec.MaxBitrate != 0 {
 			out = append(out, note.NowLossy.With(name, knownCodec(sound.Codec), codec.ID))
 		}
-		if p.Audio.cutsTreble(sound) {
+		const trebleFrom = 32_000 // Hz; a lower sample rate has none to lose
+		if p.Audio.cutsTreble(sound) && sound.SampleRate >= trebleFrom {
 			out = append(out, note.TrebleCut.With(name))
 		}
 	}
