@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -55,8 +56,9 @@ func readSubtitleFiles(item state.Media, info media.Info, to spec.Format, files 
 			Title: media.Text(named.Title).Line(media.MaxTitleBytes), Traits: media.Traits{Forced: named.Forced, HearingImpaired: named.Hearing},
 		}
 		if base, sure := language.Make(named.Language).Base(); sure == language.Exact {
-			if track.Language = base.ISO3(); track.Title == "" && strings.Contains(named.Language, "-") {
-				track.Title = named.Language
+			track.Language = base.ISO3()
+			if strings.Contains(named.Language, "-") { // many players show only the name and the three letters
+				track.FullLanguage, track.Title = named.Language, cmp.Or(track.Title, named.Language)
 			}
 		}
 		s.tracks, texts = append(s.tracks, track), append(texts, text)

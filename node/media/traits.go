@@ -37,6 +37,8 @@ type Traits struct {
 	Forced          bool `json:"forced,omitempty"`           // shown even if subtitles are off, such as for foreign dialogue
 	HearingImpaired bool `json:"hearing_impaired,omitempty"` // also describes sounds (SDH)
 	MatroskaWebVTT  bool `json:"matroska_webvtt,omitempty"`  // WebVTT as mkvmerge stores it, which FFmpeg cannot read
+
+	FullLanguage string `json:"full_language,omitempty"` // of a subtitle file, if its name has a region or a script, as in pt-BR
 }
 
 // Encode returns the stored form of t, which is empty for the zero value.

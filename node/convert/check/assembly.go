@@ -107,10 +107,6 @@ func (a Assembly) mismatch(rest, out ffmpeg.Timing) string {
 // trackTick is the precision of a track's start time in MP4, in seconds.
 const trackTick = 0.001
 
-// opusDelay is the delay that some FFmpeg releases omit when they write Opus to Matroska, in
-// one-piece conversions too.
-const opusDelay = 0.0075
-
 // streamMismatch describes how a copied stream differs from its source, or returns "". begin is the start
 // of the video on the source's timeline.
 func streamMismatch(want, got ffmpeg.StreamTiming, begin float64, film ffmpeg.StreamTiming) string {
@@ -125,9 +121,6 @@ func streamMismatch(want, got ffmpeg.StreamTiming, begin float64, film ffmpeg.St
 		return ""
 	}
 	tick := trackTick + want.Base.Float() + got.Base.Float() + film.Base.Float()
-	if got.Codec == "opus" {
-		tick += opusDelay
-	}
 	off := got.Seconds(got.Times[0]) - film.Seconds(film.Times[0]) - (want.Seconds(want.Times[0]) - begin)
 	if off < -tick || off > tick {
 		return fmt.Sprintf("its audio is %.4f s late", off)

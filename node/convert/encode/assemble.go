@@ -27,6 +27,9 @@ func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, p
 		return Report{}, err
 	}
 	a.tracks = a.tracks.AsEncoded("video")
+	if a.read.passedOn, err = readPassedHeader(j.Rest); err != nil {
+		return Report{}, err
+	}
 	report, err := e.join(ctx, a, x, j, progress)
 	if err != nil {
 		return report, err
@@ -70,7 +73,7 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
 	}
 	if err == nil {
-		err = FixVideoHeader(e.runner, a.videoHeader(), a.Output, a.plan.Format.Container, &report.Result)
+		err = e.completeHeader(ctx, a, &report)
 	}
 	if err == nil {
 		err = e.completeJoinedTags(ctx, a, j.Rest, &report)

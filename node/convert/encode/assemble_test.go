@@ -6,7 +6,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"malla/node/convert/plan/plantest"
@@ -145,26 +144,6 @@ func TestAssembleSilentVideo(t *testing.T) {
 	checkOutcome(t, "only tags are beside the video", p.Output, err, nil)
 }
 
-func TestAudioMakesUpForALostOpusDelay(t *testing.T) {
-	info, _ := plantest.Feature720(1)
-	for _, row := range []struct {
-		name, copied, phrase string
-		want                 error
-	}{
-		{"a copy keeps its times", echoStream(0, "audio", 100), "libopus", nil},
-		{"each of two copies loses 10 ms", echoStream(0, "audio", 99), "-bsf:0 setts=ts=TS+(0.020000)/TB", nil},
-		{"the copy is unreadable", "exit 1", "", ffmpeg.ErrBadOutput},
-	} {
-		r := withScripts(t, "", "case $file in */out) "+echoStream(0, "audio", 100)+";; *) "+row.copied+";; esac")
-		p := Task{Params: ffmpeg.Params{Input: mediatest.Write(t, "in", nil), Output: filepath.Join(t.TempDir(), "out"), Info: info},
-			Request: spectest.To("webm", spec.Options{})}
-		_, err := New(r).Audio(t.Context(), p, nil)
-		if checkOutcome(t, row.name, p.Output, err, row.want); err == nil {
-			plantest.CheckPhrases(t, row.name, strings.Fields(string(mediatest.Read(t, p.Output))), row.phrase)
-		}
-	}
-}
-
 func TestAssembleReadsPathsWithBackslashesAndQuotes(t *testing.T) {
 	suite.Slow(t)
 	data, err := os.ReadFile(ffmpegtest.Film(t))
@@ -192,7 +171,6 @@ func TestOurOwnFilesAreReadWithGuards(t *testing.T) {
 		t.Fatal(err)
 	}
 	ffmpegtest.CheckGuards(t, "join", joined)
-	ffmpegtest.CheckGuards(t, "recopy", recopyArgs(newAttempt(p), target{muxer: "webm", container: media.WebM}, "/job/again", nil))
 }
 
 func TestPathsThatCouldMeanSomethingAreNotListed(t *testing.T) {

@@ -1,11 +1,13 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -70,12 +72,27 @@ func coverArgs(a attempt) []string {
 // generic MIME type, or it would be read back as a stream.
 func attachArgs(a attempt) []string {
 	kind := ffmpeg.CoverTypes[a.tracks.Cover().Codec]
-	name := "cover." + kind[1]
+	file := a.attachedCover()
+	name := cmp.Or(file.Name, "cover."+kind[1])
 	if a.skipVideo {
 		kind[0] = "application/octet-stream"
 	}
 	of := "-metadata:s:t:" + strconv.Itoa(len(a.tracks.Fonts()))
-	return []string{"-attach", "file:" + a.coverFile(), of, "mimetype=" + kind[0], of, "filename=" + name}
+	args := []string{"-attach", "file:" + a.coverFile(), of, "mimetype=" + kind[0], of, "filename=" + name}
+	if file.Description != "" {
+		args = append(args, of, "title="+file.Description)
+	}
+	return args
+}
+
+// attachedCover describes the cover if it is attached to the input. FFmpeg lists such files after the tracks.
+func (a attempt) attachedCover() media.AttachedFile {
+	m, tracks := a.read.header.Matroska, len(a.read.header.Tracks)
+	streams := slices.DeleteFunc(slices.Clone(a.Info.Streams), media.Stream.IsFile)
+	if at := a.tracks.Cover().Index - tracks; m != nil && at >= 0 && at < len(m.Files) && len(streams) == tracks+len(m.Files) {
+		return m.Files[at]
+	}
+	return media.AttachedFile{}
 }
 
 // joinedCover returns the arguments that restore the MIME type that [attachArgs] hid.

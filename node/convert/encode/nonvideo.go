@@ -124,6 +124,9 @@ func subtitleFlagArgs(a attempt) []string {
 		if sub.HearingImpaired {
 			flags += "+hearing_impaired+captions" // MP4 needs both, and WebM has only the second
 		}
+		if a.plan.Format.Container == media.WebM {
+			flags += "-descriptions" // or it becomes a track of metadata, which players do not list
+		}
 		if flags != "+default" || a.subtitleFiles[sub.Index] != "" {
 			args = append(args, "-disposition:s:"+strconv.Itoa(i), flags)
 		}
@@ -165,6 +168,9 @@ func tagArgs(a attempt) []string {
 	}
 	if created, err := time.Parse(time.RFC3339Nano, info.Created); err == nil && info.Container == media.MOV { // FFmpeg 9 drops one that is there twice
 		args = append(args, "-metadata", "creation_time="+created.UTC().Format("2006-01-02T15:04:05.000000Z"))
+	}
+	if a.read.header.Matroska != nil && info.Kind == media.Video && info.Tags["title"] == "" { // or it gets that of its series
+		args = append(args, "-metadata", "title=")
 	}
 	for _, name := range a.read.stale {
 		args = append(args, "-metadata", name+"=", "-metadata:s", name+"=")

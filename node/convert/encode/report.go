@@ -35,6 +35,7 @@ type Report struct {
 
 	KeyBytes     int64               // size of the first frame, if the SSIM was measured
 	copiedSounds []int               // stream indexes
+	header       media.Header        // that the output was given
 	made         ffmpeg.StreamTiming // of a segment
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/matroska"
 	"malla/node/media/mediafile"
 	"malla/node/media/tagmap"
 )
@@ -21,9 +22,13 @@ type sourceData struct {
 	coverData []byte
 	chapters  string // see [Encoder.withChapters]; empty if FFmpeg copies them
 	camera    []byte // the content of [media.CameraFile], if it is to be attached
+
+	header   media.Header
+	edition  media.Edition // of a Matroska file
+	passedOn *media.Header // of the output, in an assembly; see [passHeaderOn]
 }
 
-// withSourceData returns the attempt with the tags, the gapless information, the cover and the camera data of its input.
+// withSourceData returns the attempt with the tags, the header, the gapless information, the cover and the camera data of its input.
 func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error) {
 	if a.CheckPaths() != nil { // [attempt.validate] will report it
 		return a, nil
@@ -38,6 +43,13 @@ func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error
 		a.read.tags, a.read.complete = mediafile.ReadTags(in, in.Size, a.Info)
 		a.read.stale = mediafile.StaleTags(in, in.Size, a.Info)
 		a.read.gapless = mediafile.ReadGapless(in, in.Size, a.Info)
+		if a.Findings.Joined { // its header is malla's own
+			return
+		}
+		a.read.header = mediafile.ReadHeader(in, in.Size, a.Info.Container)
+		if m := a.read.header.Matroska; m != nil {
+			a.read.edition = matroska.DefaultEdition(m.Chapters, a.Info.StartTime()+a.Info.Duration)
+		}
 	}()
 	if a.plan.AttachesCameraData() {
 		var ok bool

@@ -66,8 +66,8 @@ func TestStreamsAreAllCarried(t *testing.T) {
 	}
 	rows := []struct{ format, tracks string }{
 		{"mkv", "v:h264 a:aac:eng a:aac:spa* s:subrip:fre s:ass a:ttf v:mjpeg(cover)"},
-		{"mp4", "v:h264 a:aac:eng a:aac:spa* s:mov_text:fre* s:mov_text v:mjpeg(cover)"}, // FFmpeg's muxer always switches one on
-		{"mov", "v:h264 a:aac:eng a:aac:spa* s:mov_text:fra* s:mov_text"},                // QuickTime has numbers for languages
+		{"mp4", "v:h264 a:aac:eng a:aac:spa* s:mov_text:fre s:mov_text v:mjpeg(cover)"},
+		{"mov", "v:h264 a:aac:eng a:aac:spa* s:mov_text:fra s:mov_text"}, // QuickTime has numbers for languages
 		{"webm", "v:vp9 a:opus:eng a:opus:spa* s:webvtt:fre s:webvtt"},
 		{"avi", "v:mpeg4 a:mp3 a:mp3"},
 		{"m4a", "a:aac:spa* v:mjpeg(cover)"},

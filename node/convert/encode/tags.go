@@ -42,8 +42,8 @@ func (a attempt) knownTags() string {
 	names := songTags
 	if a.Info.Kind == media.Video {
 		names = append(tagmap.MultiValued(a.Info), videoTags...) // FFmpeg may see only one of several values
-		if a.Info.Tags["show"] != "" {
-			names = append(names, "title") // or that of the series could replace it
+		if a.Info.Tags["show"] != "" || a.read.header.Matroska != nil {
+			names = append(names, "title") // or that of the series or collection could replace it
 		}
 	}
 	for _, name := range names {

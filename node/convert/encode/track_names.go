@@ -27,13 +27,22 @@ func trackNameArgs(a attempt) (args []string) {
 		name("v", 0, *a.tracks.Film())
 	}
 	for i, sound := range a.tracks.Sounds() {
-		if n := a.plan.Audio.For(sound).Channels; sound.Variant != 0 && sound.Title != "" && n != 0 && n <= 2 && n < sound.Channels {
-			sound.Title += " (" + ffmpeg.LayoutOf[n] + ")" // the name may promise surround sound, and another track may have it
-		}
+		sound.Title += a.downmixSuffix(sound)
 		name("a", i, sound)
 	}
 	for i, sub := range a.tracks.Subtitles() {
 		name("s", i, sub.Stream)
 	}
 	return args
+}
+
+// downmixSuffix returns what follows the name of a listed audio track that is mixed down. The name may promise
+// surround sound, and another track may have it.
+func (a attempt) downmixSuffix(sound media.Stream) string {
+	n := a.plan.Audio.For(sound).Channels
+	downmixed := n != 0 && n <= 2 && n < sound.Channels
+	if sound.Variant == 0 || sound.Title == "" || !downmixed {
+		return ""
+	}
+	return " (" + ffmpeg.LayoutOf[n] + ")"
 }

@@ -1,30 +1,26 @@
 package encode
 
 import (
-	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 
 	"malla/node/convert/plan"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/media/matroska"
-	"malla/node/media/mediafile"
 )
 
 // webMStereoModes lists the only 3D layouts that WebM allows.
 var webMStereoModes = []string{"left_right", "right_left", "top_bottom", "bottom_top"}
 
 // videoHeaderArgs returns the muxer options that keep the video's traits, or that
-// [FixVideoHeader] needs.
+// [FixHeader] needs.
 func (a attempt) videoHeaderArgs() (args []string) {
 	h, to := a.videoHeader(), a.plan.Format.Container
 	if to == media.MOV && a.tracks.Copied().Film && a.tracks.Film().DolbyVision {
 		return []string{"-strict", "unofficial"}
 	}
-	if h == (media.VideoHeader{}) || to != media.Matroska && to != media.WebM {
+	if to != media.Matroska && to != media.WebM || a.sample && h == (media.VideoHeader{}) {
 		return nil
 	}
 	switch {
@@ -34,26 +30,7 @@ func (a attempt) videoHeaderArgs() (args []string) {
 	case !a.tracks.Copied().Film:
 		args = []string{"-metadata:s:v:0", "stereo_mode=" + h.Stereo}
 	}
-	return append(args, "-metadata_header_padding", strconv.Itoa(matroska.HeaderPadding))
-}
-
-// FixVideoHeader corrects the header of the finished output at path, and the size in its report.
-func FixVideoHeader(r *ffmpeg.Runner, h media.VideoHeader, path string, c media.Container, report *ffmpeg.Result) (err error) {
-	defer r.FailOnPanic(&err)
-	if h == (media.VideoHeader{}) {
-		return nil
-	}
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		return fmt.Errorf("write the video's header: %w", err)
-	}
-	err = mediafile.WriteVideoHeader(h, f, report.Bytes, c)
-	st, statErr := f.Stat()
-	if err := errors.Join(err, statErr, f.Close()); err != nil {
-		return fmt.Errorf("write the video's header: %w", err)
-	}
-	report.Bytes = st.Size()
-	return nil
+	return append(args, "-metadata_header_padding", strconv.Itoa(matroska.HeaderPadding(a.header())))
 }
 
 // x265Light returns the parameters that put the light levels into the video itself, where TVs look

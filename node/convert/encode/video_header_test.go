@@ -52,7 +52,7 @@ func videoWith(t *testing.T, format string, traits media.Traits) string {
 	a := newAttempt(Task{Params: ffmpeg.Params{Info: info}, Request: spectest.To(format, spec.Options{Copy: spec.CopyNever})})
 	path := ffmpegtest.Make(t, "in."+format, append(append(plainVideoArgs, a.plan.Format.MuxArgs...), a.videoHeaderArgs()...)...)
 	report := ffmpeg.Result{Bytes: int64(len(mediatest.Read(t, path)))}
-	if err := FixVideoHeader(ffmpegtest.Runner(t), a.videoHeader(), path, a.plan.Format.Container, &report); err != nil {
+	if err := FixHeader(ffmpegtest.Runner(t), a.header(), path, a.plan.Format.Container, &report); err != nil {
 		t.Fatal(err)
 	}
 	if st, err := os.Stat(path); err != nil || st.Size() != report.Bytes {

@@ -191,11 +191,17 @@ func rateNote(p Plan, pair StreamPair) note.Note {
 
 // objectsNote ignores a copy, in which an older FFmpeg than the one that probed the input sees no objects.
 func objectsNote(_ Plan, pair StreamPair) note.Note {
-	named := slices.Contains([]string{"eac3", "truehd", "dts"}, pair.In.Codec) && objectAudio.MatchString(pair.In.Title) // for such an FFmpeg
-	if !named && !objectAudio.MatchString(pair.In.Profile) || pair.Out.Codec == pair.In.Codec {
+	if !HasObjects(pair.In) || pair.Out.Codec == pair.In.Codec {
 		return note.Note{}
 	}
 	return note.ObjectsMissing.With(pair.Name)
+}
+
+// HasObjects reports whether an audio track is known to have Dolby Atmos or DTS:X. An older FFmpeg does not report
+// them, so its name counts too.
+func HasObjects(sound media.Stream) bool {
+	named := slices.Contains([]string{"eac3", "truehd", "dts"}, sound.Codec) && objectAudio.MatchString(sound.Title)
+	return named || objectAudio.MatchString(sound.Profile)
 }
 
 // samplesNote reports a lossless output that is less exact than its input.

@@ -59,6 +59,7 @@ func TestNotesCoverEveryFieldOfAStream(t *testing.T) {
 		"BitRate",                  // follows from the options
 		"Mirrored Interlaced",      // applied to the pixels; see fieldNotes
 		"WrongRate MatroskaWebVTT", // say how to read the input
+		"FullLanguage",             // check.HeaderNotes compares it
 		"Default",                  // set anew in every output
 	}, " "))
 	for _, p := range properties {

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"strings"
+
+	"malla/node/media/internal/binio"
 )
 
 // An element is an EBML element in memory.
@@ -83,4 +86,20 @@ func childOf(b []byte, id uint64) []byte {
 		}
 	}
 	return nil
+}
+
+// numberOf returns the unsigned integer in [childOf], or 0.
+func numberOf(b []byte, id uint64) uint64 { return binio.Uint(childOf(b, id)) }
+
+// textOf returns the string in [childOf].
+func textOf(b []byte, id uint64) string { return strings.TrimRight(string(childOf(b, id)), "\x00") }
+
+// childrenOf returns the elements in b with an ID.
+func childrenOf(b []byte, id uint64) (some []element) {
+	for _, e := range elements(b) {
+		if e.id == id {
+			some = append(some, e)
+		}
+	}
+	return some
 }

@@ -7,7 +7,7 @@ import (
 	"malla/node/media/internal/binio"
 )
 
-// element is an EBML element in memory.
+// with changes the first child with an ID. If there is none, it adds the changed empty one, unless that stays empty.
 func (e element) with(id uint64, change func(element) element) element {
 	children := elements(e.body)
 	if i := slices.IndexFunc(children, func(c element) bool { return c.id == id }); i >= 0 {
@@ -18,7 +18,7 @@ func (e element) with(id uint64, change func(element) element) element {
 	return parent(e.id, children...)
 }
 
-// element is an EBML element in memory.
+// withDefault adds a child, unless there is one with its ID.
 func (e element) withDefault(child element) element {
 	return e.with(child.id, func(old element) element {
 		if len(old.body) > 0 {
@@ -28,9 +28,20 @@ func (e element) withDefault(child element) element {
 	})
 }
 
-// element is an EBML element in memory.
+// without removes the children with these IDs.
 func (e element) without(ids ...uint64) element {
 	return parent(e.id, slices.DeleteFunc(elements(e.body), func(c element) bool { return slices.Contains(ids, c.id) })...)
+}
+
+// withChild replaces or adds a child.
+func (e element) withChild(child element) element {
+	return e.with(child.id, func(element) element { return child })
+}
+
+// number returns an element with an unsigned integer.
+func number(id, n uint64) element {
+	packed := binio.Pack(n)
+	return element{id, append(bytes.TrimLeft(packed[:7], "\x00"), packed[7])}
 }
 
 // parent returns an element with the given children, except for an outdated checksum.
@@ -58,3 +69,6 @@ const minVoid = 9
 func void(n int64) []byte {
 	return slices.Concat([]byte{idVoid}, binio.Pack(1<<56|(n-minVoid)), make([]byte, n-minVoid))
 }
+
+// Padding returns an element that readers skip.
+func Padding(content []byte) []byte { return element{idVoid, content}.encode() }

@@ -2,8 +2,6 @@ package matroska
 
 import (
 	"cmp"
-	"encoding/binary"
-	"hash/crc32"
 
 	"malla/node/media"
 	"malla/node/media/internal/binio"
@@ -25,10 +23,7 @@ func WriteFrameRate(f binio.EditableFile, r *binio.Reader, rate media.Rational) 
 			return
 		}
 		copy(field, nanos[len(nanos)-len(field):])
-		const crcSize = 6
-		if sum := childOf(tracks, idCRC); len(sum) == 4 {
-			binary.LittleEndian.PutUint32(sum, crc32.ChecksumIEEE(tracks[crcSize:]))
-		}
+		updateChecksum(tracks)
 		_, err = f.WriteAt(tracks, p.at)
 	})
 	return cmp.Or(err, r.Err)

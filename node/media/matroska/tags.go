@@ -46,7 +46,8 @@ func CorrectTags(r *binio.Reader, i *media.Info) {
 	case i.Kind == media.Audio: // the gain of an Opus track stays with the track
 		from["r128_track_gain"], from["r128_album_gain"] = own["r128_track_gain"], own["r128_album_gain"]
 	case i.Kind == media.Video && (levels[seasonLevel] != nil || levels[collectionLevel] != nil):
-		from["title"] = of["title"]
+		from["title"] = cmp.Or(of["title"], media.Text(textOf(readPart(r, idInfo), idTitle)))
+		delete(i.Tags, "title")                           // it may be that of the series
 		if season := levels[seasonLevel]; season != nil { // otherwise it is a film in a collection
 			from["show"], from["season_number"], from["episode_sort"] = levels[collectionLevel]["title"], season["part_number"], of["part_number"]
 		}

@@ -38,15 +38,31 @@ func WriteTags(f io.ReaderAt, size int64, c media.Container, tags tagmap.Tags, g
 	return slices.DeleteFunc(patches, func(p media.Patch) bool { return p.Growth() == 0 && bytes.Equal(p.Data, r.Read(p.From, len(p.Data))) }), r.Err
 }
 
-// WriteVideoHeader corrects the header of a file that FFmpeg has written. A Matroska file must have
-// [matroska.HeaderPadding]. A file that cannot be corrected stays unchanged; the errors are those of f.
-func WriteVideoHeader(h media.VideoHeader, f binio.EditableFile, size int64, c media.Container) error {
+// ReadHeader reads the header of an MP4 or Matroska file, with its tracks in order. It is zero for other files, and
+// lacks what cannot be read.
+func ReadHeader(f io.ReaderAt, size int64, c media.Container) media.Header {
 	r := binio.NewReader(f, size)
 	switch c {
 	case media.MOV:
-		return mp4.WriteVideoHeader(h, f, r)
+		return mp4.ReadHeader(r)
 	case media.Matroska, media.WebM:
-		return matroska.WriteVideoHeader(h, f, r)
+		return matroska.ReadHeader(r)
+	}
+	return media.Header{}
+}
+
+// WriteHeader corrects the header of a file that FFmpeg has just written, once. A Matroska file must have
+// [matroska.HeaderPadding]. What cannot be corrected stays unchanged; the errors are those of f.
+func WriteHeader(h media.Header, f binio.EditableFile, size int64, c media.Container) error {
+	r := binio.NewReader(f, size)
+	switch c {
+	case media.MOV:
+		return mp4.WriteHeader(h, f, r)
+	case media.Matroska, media.WebM:
+		if err := matroska.AddOpusDelay(f, r); err != nil {
+			return err
+		}
+		return matroska.WriteHeader(h, f, r)
 	}
 	return nil
 }
@@ -62,4 +78,12 @@ func WriteFrameRate(f binio.EditableFile, size int64, c media.Container, rates [
 		return matroska.WriteFrameRate(f, r, rates[0])
 	}
 	return nil
+}
+
+// Padding returns bytes that may follow an MP4 or Matroska file, and end with the content. Players skip them.
+func Padding(c media.Container, content []byte) []byte {
+	if c == media.MOV {
+		return mp4.Padding(content)
+	}
+	return matroska.Padding(content)
 }

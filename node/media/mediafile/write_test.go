@@ -41,7 +41,7 @@ func FuzzVideoHeader(f *testing.F) {
 			info := media.Info{Container: c, Kind: media.Video, Size: int64(len(data)), Streams: []media.Stream{film}}
 			AddPacketTraits(&file, &info)
 			StaleTags(&file, info.Size, info)
-			if err := WriteVideoHeader(h, &file, info.Size, c); err != nil {
+			if err := WriteHeader(media.Header{Video: h}, &file, info.Size, c); err != nil {
 				t.Error(err)
 			}
 		}

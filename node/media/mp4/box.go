@@ -191,3 +191,6 @@ func (b loadedBox) find(path ...string) loadedBox {
 
 // after returns b without its first n bytes.
 func (b loadedBox) after(n int) loadedBox { return b[min(n, len(b)):] }
+
+// Padding returns a box that readers skip.
+func Padding(content []byte) []byte { return encodeBox("free", content) }

@@ -113,8 +113,7 @@ func (w extraWalker) entry(name string, b box) {
 	case w.handler == "vide":
 		w.enter(path.Dir(name), box{sampleEntry, b.from + videoEntrySize, b.to})
 	case w.handler == "soun":
-		version := min(fieldAt(w.File, b, 8)>>16, 2)
-		w.enter(path.Dir(name), box{sampleEntry, b.from + []int64{28, 44, 64}[version], b.to})
+		w.enter(path.Dir(name), box{sampleEntry, b.from + soundEntrySize(w.File, b), b.to})
 	}
 }
 

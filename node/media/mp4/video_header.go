@@ -1,8 +1,6 @@
 package mp4
 
 import (
-	"bytes"
-	"encoding/binary"
 	"slices"
 
 	"malla/node/media"
@@ -10,25 +8,16 @@ import (
 	"malla/node/media/videocodec"
 )
 
-// WriteVideoHeader corrects the sample entry of the first track in f, which r reads.
-func WriteVideoHeader(h media.VideoHeader, f binio.EditableFile, r *binio.Reader) error {
-	var path []box // from the moov box to the sample entry of the first track
-	within := box{to: r.Size}
-	for _, kind := range []string{"moov", "trak", "mdia", "minf", "stbl", "stsd", ""} {
-		if within.kind == "stsd" {
-			within.from += 8 // the version and the number of entries
-		}
-		all, _ := boxesIn(r, within.from, within.to)
-		i := slices.IndexFunc(all, func(a box) bool { return a.kind == kind || kind == "" })
-		if i < 0 {
-			return r.Err
-		}
-		within, path = all[i], append(path, all[i])
+// correctVideo corrects the sample entry of a video track.
+func (e *movieEditor) correctVideo(h media.VideoHeader, trak box) {
+	path := e.sampleEntry(trak)
+	if path == nil {
+		return
 	}
-	old := media.Span{From: path[0].from - 8, To: path[0].to}
-	parts, ok := boxesIn(r, within.from+videoEntrySize, within.to)
-	if !ok || old.To-old.From > maxMoovSize {
-		return r.Err
+	within := path[len(path)-1]
+	parts, ok := boxesIn(e.file, within.from+videoEntrySize, within.to)
+	if !ok {
+		return
 	}
 	// FFmpeg 9 refuses a video that states its layout twice. It writes Apple's vexu box without the
 	// packing, so that box stays only in what may be Apple's own video, with a layer for each eye.
@@ -45,28 +34,17 @@ func WriteVideoHeader(h media.VideoHeader, f binio.EditableFile, r *binio.Reader
 	if h.Encoded {
 		stale = append(stale, "dvcC", "dvvC", "dvwC")
 	}
-	if h.Stereo != "" && videocodec.FramePacking(r.ReadUpTo(old.To, 1<<20), "h264") != "" {
+	if h.Stereo != "" && videocodec.FramePacking(e.file.ReadUpTo(e.moov.to, 1<<20), "h264") != "" {
 		h.Stereo = ""
 	}
-	moov, missing := r.Read(old.From, int(old.To-old.From)), traitBoxes(h.Traits)
-	if moov == nil {
-		return r.Err
-	}
+	missing := traitBoxes(h.Traits)
 	for _, a := range parts {
 		missing = slices.DeleteFunc(missing, func(box []byte) bool { return string(box[4:8]) == a.kind })
 		if slices.Contains(stale, a.kind) {
-			copy(moov[a.from-4-old.From:], "free")
+			e.overwrite(a.from-4, []byte("free"))
 		}
 	}
-	more := bytes.Join(missing, nil)
-	moov = slices.Insert(moov, int(within.to-old.From), more...)
-	for _, a := range path {
-		binary.BigEndian.PutUint32(moov[a.from-8-old.From:], uint32(a.to-a.from+8)+uint32(len(more)))
-	}
-	if old.To < r.Size && !shiftChunkOffsets(moov, int64(len(more))) {
-		return nil
-	}
-	return binio.Replace(f, old, moov, r.Size)
+	e.insert(path, within.to, slices.Concat(missing...))
 }
 
 // traitBoxes returns the boxes for the traits (Spherical Video V2 RFC; ISO/IEC 14496-12, sections

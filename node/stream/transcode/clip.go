@@ -152,7 +152,7 @@ func (t *Transcoder) Clip(ctx context.Context, p ffmpeg.Params, x media.Index, s
 	}
 	report, err := t.runner.Produce(ctx, m, nil)
 	if err == nil {
-		err = encode.FixVideoHeader(t.runner, planned.Video.Header(action), p.Output, media.MOV, &report)
+		err = encode.FixHeader(t.runner, media.Header{Video: planned.Video.Header(action)}, p.Output, media.MOV, &report)
 	}
 	return report, err
 }

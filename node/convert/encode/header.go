@@ -1,0 +1,228 @@
+package encode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/language"
+
+	"malla/node/convert/check"
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+	"malla/node/media/mediafile"
+	"malla/node/media/tagmap"
+)
+
+// FixHeader corrects the header of the output at path, which FFmpeg has just written, and the size in its report.
+func FixHeader(r *ffmpeg.Runner, h media.Header, path string, c media.Container, report *ffmpeg.Result) (err error) {
+	defer r.FailOnPanic(&err)
+	if h.Video == (media.VideoHeader{}) && h.Tracks == nil {
+		return nil
+	}
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return fmt.Errorf("write the header: %w", err)
+	}
+	err = mediafile.WriteHeader(h, f, report.Bytes, c)
+	st, statErr := f.Stat()
+	if err := errors.Join(err, statErr, f.Close()); err != nil {
+		return fmt.Errorf("write the header: %w", err)
+	}
+	report.Bytes = st.Size()
+	return nil
+}
+
+// completeHeader gives the output its [attempt.header], and adds notes about what it still lacks.
+func (e *Encoder) completeHeader(ctx context.Context, a attempt, report *Report) (err error) {
+	defer e.runner.FailOnPanic(&err)
+	into := a.plan.Format.Container
+	if a.skipVideo {
+		into = nonVideoTarget(a).container
+	}
+	report.header = a.header()
+	if err := FixHeader(e.runner, report.header, a.Output, into, &report.Result); err != nil || a.sample {
+		return err
+	}
+	report.Notes = note.Add(report.Notes, slices.Concat(a.editionNotes(), a.objectNotes())...)
+	if a.skipVideo || report.header.Tracks == nil {
+		return nil
+	}
+
+	out, err := ffmpeg.OpenMultiFile(ctx, []string{a.Output})
+	if err != nil {
+		return err
+	}
+	defer out.Close()
+	report.Notes = note.Add(report.Notes, check.HeaderNotes(report.header, mediafile.ReadHeader(out, out.Size, into))...)
+	return nil
+}
+
+// header returns what the output should say about itself. That of [Encoder.Audio] includes the video track, for the assembly.
+func (a attempt) header() (h media.Header) {
+	if a.read.passedOn != nil {
+		h = *a.read.passedOn
+	} else if !a.sample && a.plan.Format.Kind == media.Video {
+		h = media.Header{Tracks: a.trackHeaders(), Matroska: a.matroskaHeader(), VideoStart: a.videoStart()}
+	}
+	h.Video = a.videoHeader()
+	return h
+}
+
+func (a attempt) trackHeaders() (all []media.TrackHeader) {
+	if film := a.plan.Tracks.Film(); film != nil {
+		all = append(all, a.trackHeader(*film))
+	}
+
+	main := a.mainSound()
+	for i, sound := range a.tracks.Sounds() {
+		t := a.trackHeader(sound)
+		if i == main {
+			t.Flags |= media.DefaultTrack
+		}
+		if suffix := a.downmixSuffix(sound); t.Name != nil && *t.Name != "" {
+			t.Name = new(*t.Name + suffix)
+		}
+		all = append(all, t)
+	}
+
+	for _, sub := range a.tracks.Subtitles() {
+		t := a.trackHeader(sub.Stream)
+		if sub.Default && (!t.Flags.Has(media.DisabledTrack) || a.plan.SubtitleTracks != nil) {
+			t.Flags = t.Flags&^media.DisabledTrack | media.DefaultTrack
+		}
+		if !sub.Forced {
+			t.Flags &^= media.ForcedTrack | media.ForcedSamples
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+// mainSound returns the position of the audio track that plays at first. It is not one that the input disables, if there is another.
+func (a attempt) mainSound() int {
+	heard, _ := a.plan.MainAudio()
+	sounds := a.tracks.Sounds()
+	enabled := func(s media.Stream) bool { return !a.trackHeader(s).Flags.Has(media.DisabledTrack) }
+
+	main := max(0, slices.IndexFunc(sounds, func(s media.Stream) bool { return s.Index == heard.Index && s.Variant == heard.Variant }))
+	other := slices.IndexFunc(sounds, func(s media.Stream) bool { return enabled(s) && !s.IsExtra() })
+	if other >= 0 && !enabled(sounds[main]) && a.plan.AudioLanguages == "" {
+		return other
+	}
+	return main
+}
+
+// trackHeader returns what a track keeps of its source, but for the default flag.
+func (a attempt) trackHeader(s media.Stream) media.TrackHeader {
+	t, _ := a.read.header.TrackOf(a.Info, s)
+	t.Type, t.Flags = s.Type, t.Flags&^media.DefaultTrack
+	t.Language = fullLanguage(cmp.Or(t.Language, s.FullLanguage, s.Language), s.Language)
+	t.Code = a.plan.Format.LanguageCode(s.Language)
+	if s.Variant != 0 { // the user wants to hear it
+		t.Flags &^= media.DisabledTrack
+	}
+	if a.plan.Format.Container != media.Matroska {
+		t.Name, t.Tags = nil, nil
+	}
+	return t
+}
+
+// fullLanguage returns a language tag if it is valid, and says more than the short code that FFmpeg copies.
+func fullLanguage(full, short string) string {
+	const longest = 64
+	tag, err := language.Raw.Parse(full)
+	if err != nil || len(full) > longest {
+		return ""
+	}
+	code, rest, regional := strings.Cut(tag.String(), "-")
+	base, _ := spec.BaseLanguage(code)
+	shortBase, _ := spec.BaseLanguage(short)
+	switch {
+	case !regional && base == shortBase:
+		return ""
+	case regional && full == short && len(code) == 3: // Matroska's old form, as in ger-at
+		return base + "-" + rest
+	}
+	return tag.String()
+}
+
+// matroskaHeader returns the chapters and tags that go from Matroska into Matroska, or nil.
+func (a attempt) matroskaHeader() *media.MatroskaHeader {
+	if a.read.header.Matroska == nil || a.plan.Format.Container != media.Matroska {
+		return nil
+	}
+	m := *a.read.header.Matroska
+	m.Shift, m.End, m.Trimmed = -a.Info.StartTime()-a.plan.From, a.plan.RecordingEnd(), a.plan.IsTrimmed()
+	if a.plan.To != 0 {
+		m.End = a.plan.To - a.plan.From
+	}
+
+	replaced := slices.Sorted(maps.Keys(a.Retag))
+	if a.withoutGains() != nil {
+		replaced = append(replaced, plan.GainTags...)
+	}
+	for _, name := range replaced {
+		m.Replaced = append(m.Replaced, tagmap.Canonical(name))
+		if slices.Contains(seriesTags, tagmap.Canonical(name)) {
+			m.Tags = nil
+		}
+	}
+	return &m
+}
+
+// seriesTags have other names in Matroska, at several levels. The old ones would win over an edit.
+var seriesTags = []string{"show", "season_number", "episode_sort"}
+
+// videoStart returns [media.Header].VideoStart. It is unknown if the first frame is not that of the input.
+func (a attempt) videoStart() *float64 {
+	film := a.plan.Tracks.Film()
+	if film == nil || a.plan.From != 0 || a.plan.Video.FPS != 0 {
+		return nil
+	}
+	return new(film.Start - a.Info.StartTime())
+}
+
+// editionNotes says what the output lacks of the chapters of a Matroska file.
+func (a attempt) editionNotes() (notes []note.Note) {
+	if a.matroskaHeader() != nil {
+		return nil
+	}
+	edition := a.read.edition
+	if edition.Others > 0 && a.plan.KeepsChapters() {
+		notes = append(notes, note.EditionsMissing.With(strconv.Itoa(edition.Others)))
+	}
+	if edition.Unlisted && a.plan.KeepsChapters() {
+		notes = append(notes, note.HiddenChaptersMissing.With())
+	}
+	if edition.Reordered {
+		notes = append(notes, note.ChapterOrderMissing.With())
+	}
+	return notes
+}
+
+// objectNotes names the audio tracks that lose their objects. No encoder keeps them, not even that of their own codec.
+func (a attempt) objectNotes() (notes []note.Note) {
+	sounds := a.tracks.Sounds()
+	for i, sound := range sounds {
+		source, _ := a.read.header.TrackOf(a.Info, sound)
+		if (source.Atmos || plan.HasObjects(sound)) && !a.tracks.Copies(sound) {
+			notes = append(notes, note.ObjectsMissing.With(note.Track("audio", i, len(sounds))))
+		}
+	}
+	return notes
+}
+
+// FixVideoHeader is [FixHeader] for the video alone.
+func FixVideoHeader(r *ffmpeg.Runner, h media.VideoHeader, path string, c media.Container, report *ffmpeg.Result) error {
+	return FixHeader(r, media.Header{Video: h}, path, c, report)
+}

@@ -1,0 +1,115 @@
+package matroska
+
+import (
+	"slices"
+	"strings"
+
+	"malla/node/media"
+	"malla/node/media/internal/binio"
+	"malla/node/media/tagmap"
+)
+
+// FFmpeg has one value for each name. It loses all but one actor, and the levels, languages and nesting of tags. So an
+// output gets the Tag elements of its input, and only those tags of FFmpeg that are about the new file.
+
+// muxerTags are written by FFmpeg for each file.
+var muxerTags = []string{"encoder", "duration", "alpha_mode", "stereo_mode"}
+
+// targetsOf returns the UIDs of the tracks, chapters or other things that a Tag element is about.
+func targetsOf(tag element, id uint64) (uids []uint64) {
+	for _, target := range childrenOf(childOf(tag.body, idTargets), id) {
+		if uid := binio.Uint(target.body); uid != 0 { // zero means all
+			uids = append(uids, uid)
+		}
+	}
+	return uids
+}
+
+// tagsOfTrack returns the Tag elements of a track, without those about its encoding. It is never nil.
+func tagsOfTrack(tags []element, uid uint64) []byte {
+	return lastingTags(tags, func(tag element) bool { return slices.Contains(targetsOf(tag, idTargetTrack), uid) })
+}
+
+// tagsOfFile is like [tagsOfTrack] for the file, its editions and its chapters.
+func tagsOfFile(tags []element) []byte {
+	return lastingTags(tags, func(tag element) bool {
+		return targetsOf(tag, idTargetTrack) == nil && targetsOf(tag, idTargetAttachment) == nil
+	})
+}
+
+func lastingTags(tags []element, selects func(element) bool) []byte {
+	body := []byte{}
+	for _, tag := range tags {
+		if selects(tag) {
+			body = appendTag(body, tag, func(name string) bool { return !tagmap.IsStatistic(name) && !slices.Contains(muxerTags, name) })
+		}
+	}
+	return body
+}
+
+// appendTag appends a Tag element with the simple tags whose lower-case names it keeps, if there are any.
+func appendTag(body []byte, tag element, keeps func(name string) bool) []byte {
+	kept := slices.DeleteFunc(elements(tag.body), func(e element) bool {
+		return e.id == idSimpleTag && !keeps(strings.ToLower(textOf(e.body, idTagName)))
+	})
+	if !slices.ContainsFunc(kept, func(e element) bool { return e.id == idSimpleTag }) {
+		return body
+	}
+	return append(body, parent(idTag, kept...).encode()...)
+}
+
+// mergedTags returns the content of the Tags element. The chapters of x must be final.
+func (x head) mergedTags(h media.Header) (body []byte) {
+	m := h.Matroska
+	replaced := func(name string) bool { return slices.Contains(m.Replaced, tagmap.Canonical(name)) }
+	all := func(string) bool { return true }
+
+	targets := chapterUIDs(x.parts[idChapters])
+	isGone := func(uid uint64) bool { return !targets[uid] }
+	for _, tag := range elements(m.Tags) {
+		uids := slices.Concat(targetsOf(tag, idTargetEdition), targetsOf(tag, idTargetChapter))
+		switch {
+		case slices.ContainsFunc(uids, isGone):
+		case uids != nil || numberOf(childOf(tag.body, idTargets), idTargetLevel) > albumLevel:
+			body = appendTag(body, tag, all)
+		default:
+			body = appendTag(body, tag, func(name string) bool { return !replaced(name) })
+		}
+	}
+
+	carried := map[uint64]bool{} // UID of a track -> it has the tags of the input
+	entries, wanted := x.entries(h)
+	for i, t := range wanted {
+		if t == nil || t.Tags == nil {
+			continue
+		}
+		uid := numberOf(entries[i].body, idTrackUID)
+		carried[uid] = true
+		for _, tag := range elements(t.Tags) {
+			body = appendTag(body, aboutTrack(tag, uid), func(name string) bool { return !replaced(name) || !isGain(name) })
+		}
+	}
+
+	for _, tag := range childrenOf(x.parts[idTags], idTag) {
+		switch tracks := targetsOf(tag, idTargetTrack); {
+		case targetsOf(tag, idTargetChapter) != nil:
+		case targetsOf(tag, idTargetAttachment) != nil, tracks != nil && !carried[tracks[0]], tracks == nil && m.Tags == nil:
+			body = appendTag(body, tag, all)
+		default:
+			body = appendTag(body, tag, func(name string) bool { return slices.Contains(muxerTags, name) || tracks == nil && replaced(name) })
+		}
+	}
+	return body
+}
+
+// aboutTrack returns a Tag element that is about one track only.
+func aboutTrack(tag element, uid uint64) element {
+	return tag.with(idTargets, func(targets element) element {
+		return targets.without(idTargetTrack).withChild(number(idTargetTrack, uid))
+	})
+}
+
+// isGain reports whether a tag is about loudness. No other tag of a track is replaced with that of the file.
+func isGain(name string) bool {
+	return strings.HasPrefix(name, "replaygain_") || strings.HasPrefix(name, "r128_") || name == "itunnorm"
+}
