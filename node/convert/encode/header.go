@@ -221,8 +221,3 @@ func (a attempt) objectNotes() (notes []note.Note) {
 	}
 	return notes
 }
-
-// FixVideoHeader is [FixHeader] for the video alone.
-func FixVideoHeader(r *ffmpeg.Runner, h media.VideoHeader, path string, c media.Container, report *ffmpeg.Result) error {
-	return FixHeader(r, media.Header{Video: h}, path, c, report)
-}

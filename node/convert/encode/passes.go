@@ -135,7 +135,7 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 		p.report.Bytes, err = ffmpeg.OutputSize(m, p.report.Result)
 	}
 	if err == nil {
-		err = FixVideoHeader(p.encoder.runner, a.videoHeader(), a.Output, a.plan.Format.Container, &p.report.Result)
+		err = p.encoder.completeHeader(ctx, a, &p.report)
 	}
 	return err
 }
