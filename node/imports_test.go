@@ -127,8 +127,8 @@ var mayImport = map[string][]string{
 	"node/convert/encode": {"node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/worker": {"node/rules", "node/convert/proof", // for the verdict on a replacement
-		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
-		"node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
+		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
+		"node/ffmpeg", "node/media", "node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"httpapi/api", // for the form of a dry run
 		"node/library/sidecar", // for subtitle files
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",

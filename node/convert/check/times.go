@@ -76,8 +76,9 @@ func (c Comparison) flaws() []flaw {
 func (c Comparison) audioFlaws(p plan.StreamPair) (all []flaw) {
 	in, exact := c.In.TimesOf(p.In)
 	t, _ := c.Out.TimesOf(p.Out)
-	damagedMatroska := c.Plan.Preserve && !exact && c.In.Container == media.Matroska                                // its timestamps are copied as they are
-	inherited := c.Plan.KeepsGaps(p.In) && (c.Joined || damagedMatroska || math.Abs(t.Drift-in.Drift) <= MaxUneven) // [encode.Encoder.Audio] has judged what is joined
+	damagedMatroska := c.Plan.Preserve && !exact && c.In.Container == media.Matroska // its timestamps are copied as they are
+	sameGaps := damagedMatroska || math.Abs(t.Drift-in.Drift) <= MaxUneven
+	inherited := c.Plan.KeepsGaps(p.In) && (c.Joined || sameGaps) // [encode.Encoder.Audio] has judged what is joined
 	if t.Drift > MaxUneven && !c.Plan.Verbatim && !inherited {
 		n := note.AudioUneven.With(p.Name, note.Decimal(t.Drift, 2))
 		all = append(all, flaw{note: n, of: p.In})
