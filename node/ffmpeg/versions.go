@@ -34,10 +34,12 @@ const (
 	asRGBOld = "mergeplanes=0x010200:gbrp16le"
 )
 
-// HoldFilter returns the bitstream filter that makes the last packet of a track last until a second. ticks is the muxer's
+// HoldFilter returns the bitstream filter that makes a track end at a second, by the durations of its packets. ticks is the muxer's
 // number per second, because before version 6.1 such filters get its timestamps, but another time base.
 func HoldFilter(until float64, ticks int) string {
-	return fmt.Sprintf(`%sif(eq(NEXT_DTS\,NOPTS)\,max(DURATION\,%s*(%d+0*TB)-PTS)\,DURATION)`, ShortenFilter, Number(Micro(until)), ticks)
+	const ownTimes = ":pts=PTS:dts=DTS" // by default, both become the decoding time
+	left := fmt.Sprintf("(%s*(%d+0*TB)-PTS)", Number(Micro(until)), ticks)
+	return ShortenFilter + fmt.Sprintf(`if(lte(%[1]s\,0)\,DURATION\,if(eq(NEXT_DTS\,NOPTS)\,%[1]s\,min(DURATION\,%[1]s)))`, left) + ownTimes
 }
 
 // muxerTicks matches the ticks in a [HoldFilter].

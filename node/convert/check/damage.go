@@ -4,6 +4,7 @@ import (
 	"malla/node/convert/damage"
 	"malla/node/convert/note"
 	"malla/node/ffmpeg"
+	"malla/node/media"
 )
 
 // damageNotes returns the flaws that damage in the input causes. short means that the output ends before the header of the
@@ -37,11 +38,15 @@ func (c Comparison) isExplained(spots []damage.Spot) bool {
 	return missing > 0 && c.Out.Duration+missing+ffmpeg.SlackSeconds >= c.Plan.Duration()
 }
 
-// HeaderNotes returns the flaw of an output that is shorter than the header of its input says, although the packets show no
-// damage. There is none if a file that was cut off would have shown it.
+// HeaderNotes returns the note for an output that is shorter than the header of its input says, although the packets show no
+// damage. That is no flaw if a file that was cut off would have shown it.
 func (c Comparison) HeaderNotes() []note.Note {
-	if c.Plan.Input.DeclaresItsSize() && !c.Run.Complained && len(c.Damage.Spots) == 0 {
-		return nil
+	got, want := note.Decimal(c.Out.Duration, 1), note.Decimal(c.Plan.Duration(), 1)
+	switch intact := c.Plan.Input.DeclaresItsSize() && !c.Run.Complained && len(c.Damage.Spots) == 0; {
+	case !intact:
+		return []note.Note{note.EndsBeforeHeader.With(got, want)}
+	case c.Plan.Format.Kind == media.Video && c.Plan.Video.Source.HeldUntil != 0:
+		return []note.Note{note.HoldMissing.With(got, want)}
 	}
-	return []note.Note{note.EndsBeforeHeader.With(note.Decimal(c.Out.Duration, 1), note.Decimal(c.Plan.Duration(), 1))}
+	return nil
 }

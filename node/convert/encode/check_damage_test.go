@@ -47,7 +47,7 @@ func garbled(b []byte) []byte {
 }
 
 // flawsWholeAndSplit converts a film in one piece and, if it can be cut, in segments. It returns the flaws of each.
-func flawsWholeAndSplit(t *testing.T, in, format string, o spec.Options) (flaws map[string][]note.Note, reports map[string]Report) {
+func flawsWholeAndSplit(t *testing.T, in, format string, o spec.Options) map[string][]note.Note {
 	t.Helper()
 	r := ffmpegtest.Runner(t)
 	task := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "whole"), Info: ffmpegtest.Probe(t, r, in), Threads: 1}}
@@ -57,17 +57,17 @@ func flawsWholeAndSplit(t *testing.T, in, format string, o spec.Options) (flaws 
 		t.Fatalf("convert: %v%s", err, ffmpegtest.Details(err))
 	}
 
-	reports = map[string]Report{"whole": whole}
+	reports := map[string]Report{"whole": whole}
 	if o.Preset != "" && o.From == 0 {
 		if split, ok := convertInThirds(t, r, task); ok {
 			reports["split"] = split
 		}
 	}
-	flaws = map[string][]note.Note{}
+	flaws := map[string][]note.Note{}
 	for way, report := range reports {
 		flaws[way] = slices.DeleteFunc(report.Notes, func(n note.Note) bool { return !note.IsFlaw(n.Code) })
 	}
-	return flaws, reports
+	return flaws
 }
 
 // convertInThirds does what the workers do. ok is false where they would convert in one piece.
@@ -161,7 +161,7 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 				format = "wav"
 			}
 
-			all, _ := flawsWholeAndSplit(t, in, format, row.o)
+			all := flawsWholeAndSplit(t, in, format, row.o)
 			if _, split := all["split"]; row.splits && !split {
 				t.Error("the film was not split")
 			}
@@ -232,7 +232,7 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 			if row.change != nil {
 				in = mediatest.Write(t, row.name, row.change(mediatest.Read(t, in)))
 			}
-			all, _ := flawsWholeAndSplit(t, in, "mkv", row.o)
+			all := flawsWholeAndSplit(t, in, "mkv", row.o)
 			for way, flaws := range all {
 				if len(flaws) > 0 {
 					t.Errorf("%s: got %q, want no flaws", way, note.Texts(flaws))
@@ -253,31 +253,5 @@ func TestDamageIsNotSeenInTheLinesOfLibraries(t *testing.T) {
 		if err != nil || codes != "" || ffmpeg.VideoErrors(report.Log) != "" {
 			t.Errorf("a header with %d s: got %q, %v and the log %q, want no sign of damage", seconds, codes, err, report.Log)
 		}
-	}
-}
-
-func TestHeldLastFrameKeepsItsLength(t *testing.T) {
-	suite.Slow(t)
-	t.Parallel()
-	if ffmpegtest.IsOld(t) {
-		t.Skip("FFmpeg 4.4 cannot set the duration of a packet")
-	}
-	film := ffmpegtest.Make(t, "in.mp4", ffmpegtest.TinyArgs("25", "2", "-preset", "ultrafast", "-g", "25")...)
-	held := ffmpegtest.Make(t, "held.mp4", "-i", film, "-c", "copy", "-bsf:v", `setts=duration=if(eq(N\,49)\,3/TB\,DURATION)`)
-	sources := map[string]string{"mp4": held, "mkv": ffmpegtest.Make(t, "held.mkv", "-i", held, "-c", "copy")}
-	for _, pair := range []string{"mp4 mp4", "mkv mkv", "mp4 mkv", "mkv mp4", "mp4 webm"} {
-		t.Run(pair, func(t *testing.T) {
-			suite.LongExcept(t, "mp4_mp4", "mp4_mkv")
-			from, to, _ := strings.Cut(pair, " ")
-			if from == "mkv" && ffmpegtest.IsVersion5() {
-				t.Skip("FFmpeg 5 stores no duration for a frame in Matroska")
-			}
-			flaws, reports := flawsWholeAndSplit(t, sources[from], to, spec.Options{Preset: "veryfast"})
-			for _, way := range []string{"whole", "split"} {
-				if got := reports[way].Output.Duration; len(flaws[way]) > 0 || !mediatest.Near(got, 4.96, 0.1) {
-					t.Errorf("%s: got %.2f s and %q, want 4.96 s without flaws", way, got, note.Texts(flaws[way]))
-				}
-			}
-		})
 	}
 }

@@ -61,6 +61,7 @@ var (
 	AspectChanged       = loss("aspect_changed", "The aspect ratio changed from {from}:1 to {to}:1.")
 	AspectVaries        = loss("aspect_varies",
 		"The aspect ratio changes within the video. The result keeps the first: other parts get black bars, or may be squeezed by FFmpeg 7 and later.")
+	HoldMissing        = loss("hold_missing", "The last frame is not held as in the original, so the result ends at {got} s instead of {want} s.")
 	SSIMUnknown        = loss("ssim_unknown", "The SSIM of the result could not be measured.")
 	SSIMBelowTarget    = loss("ssim_below_target", "The SSIM is {ssim}, below the target of {target}. For more, choose a CRF below {crf}.")
 	ScoreUnknown       = loss("score_unknown", "The {metric} of the result could not be measured.")

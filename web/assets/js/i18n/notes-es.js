@@ -46,6 +46,7 @@ export const notes = {
   crop_missing: 'El original indica a los reproductores que oculten los bordes de la imagen, pero el resultado no.',
   aspect_changed: 'La relación de aspecto cambió de {from}:1 a {to}:1.',
   aspect_varies: 'La relación de aspecto cambia dentro del vídeo. El resultado conserva la primera: las otras partes llevan bandas negras, o pueden deformarse con FFmpeg 7 o posterior.',
+  hold_missing: 'El último fotograma no se mantiene como en el original, así que el resultado termina a los {got} s en vez de a los {want} s.',
   ssim_unknown: 'No se pudo medir el SSIM del resultado.',
   ssim_below_target: 'El SSIM es {ssim}, por debajo del objetivo de {target}. Para subirlo, elige un CRF menor que {crf}.',
   score_unknown: 'No se pudo medir el {metric} del resultado.',
