@@ -3,11 +3,14 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
@@ -83,6 +86,27 @@ func TestIncompleteResultIsNotSavedWithStrict(t *testing.T) {
 
 		lays(t, r.at("in/short.mkv"), []byte(r.contents("in")["whole.mkv"]))
 		r.ok(append(command, "--strict")...)
+	})
+}
+
+func TestIncompleteResultOfAnOlderReleaseDoesNotPassStrict(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.writeCutFilms()
+		args := []string{r.at("in"), r.at("out"), "--format", "mp4"}
+		r.transcodeLines(exitDone, args...)
+		records, _ := filepath.Glob(filepath.Join(r.env.ConfigDir, "transcoded", "*"))
+		for _, name := range records {
+			lays(t, name, regexp.MustCompile(`,"checked":true|,"flaw\w+":\[.*?\]`).ReplaceAll(mediatest.Read(t, name), nil))
+		}
+
+		for _, want := range []string{"converted", "skipped"} {
+			results, _ := r.transcodeLines(exitFailed, append(args, "--strict")...)
+			if short, whole := results[r.at("in/short.mkv")], results[r.at("in/whole.mkv")]; short.Status != "failed" || whole.Status != want {
+				t.Errorf("got short.mkv %s and whole.mkv %s, want them failed and %s", short.Status, whole.Status, want)
+			}
+		}
+		r.wantFiles("out", "short.mp4", "whole.mp4")
 	})
 }
 

@@ -29,6 +29,7 @@ type transcodeRecord struct {
 	Reviewed reviewMark `json:"reviewed,omitempty"`
 
 	flawReport
+	Checked bool           `json:"checked,omitempty"` // a mesh that finds damage has made it, so the flaws are complete
 	Refused *strictRefusal `json:"refused,omitempty"` // a later result that did not get this name
 
 	// From is the [recordedPath] of the source, which need not be UTF-8. It is set only if a folder was

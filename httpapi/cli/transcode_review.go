@@ -36,8 +36,12 @@ func preserves(options json.RawMessage) bool { return optionTexts(options)["pres
 
 // reviewsResults reports whether the mesh has a better version of the command's preset than earlier results may have had.
 func (c TranscodeCmd) reviewsResults(purpose string) bool {
-	isBetter := func(p api.Purpose) bool { return p.Name == saveSpace && preserves(p.Options) }
-	return purpose == saveSpace && c.savedOptions == "" && slices.ContainsFunc(c.known.Purposes, isBetter)
+	return purpose == saveSpace && c.savedOptions == "" && c.meshPreserves()
+}
+
+// meshPreserves reports whether the release of the mesh has the option preserve.
+func (c TranscodeCmd) meshPreserves() bool {
+	return slices.ContainsFunc(c.known.Purposes, func(p api.Purpose) bool { return p.Name == saveSpace && preserves(p.Options) })
 }
 
 // review reports whether the destination is finished after all, or why it must not be written.

@@ -36,6 +36,8 @@ type transcoder struct {
 
 	presetOptions string // JSON
 
+	findsDamage bool // the release of the mesh looks for damage
+
 	reviews   bool        // earlier results may need a [transcodeFile.review]
 	upgrading atomic.Bool // a review has found that the mesh cannot preserve all yet
 
@@ -66,7 +68,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
 	}
 	plan.records = t.records
-	t.reviews = c.reviewsResults(ask.Purpose)
+	t.reviews, t.findsDamage = c.reviewsResults(ask.Purpose), c.meshPreserves()
 	return t
 }
 

@@ -49,6 +49,9 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 			f.report.noticeOnce("An older malla gave surround sound too low a bit rate. Those files are converted again.")
 			return false, nil
 		}
+		if f.strict && f.findsDamage && !record.Checked && !record.isIncomplete() {
+			return false, f.redoUnchecked(protected)
+		}
 		if f.reviews && record.Reviewed != markFinal {
 			f.unreviewed = &record
 			return false, nil
@@ -185,7 +188,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 	}
 	f.completeSourceDigest(ctx)
 	record := transcodeRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
-	record.flawReport, record.Reviewed = f.flaws, f.mark
+	record.flawReport, record.Checked, record.Reviewed = f.flaws, f.findsDamage, f.mark
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))
 	}

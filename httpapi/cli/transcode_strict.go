@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 
 	"malla/httpapi/api"
 )
@@ -51,6 +52,15 @@ func (f *transcodeFile) checkRefusal(ctx context.Context) error {
 		return err
 	}
 	return &incompleteError{refused.flawReport, notSaved}
+}
+
+// redoUnchecked announces that a result of unknown flaws is made again, or returns why it must not be.
+func (f *transcodeFile) redoUnchecked(protected bool) error {
+	if protected {
+		return fmt.Errorf("%s was not checked for damage, and is among the sources: move or delete it to convert again", f.to)
+	}
+	f.report.noticeOnce("An older malla did not check its results for damage. With --strict, those files are converted again.")
+	return nil
 }
 
 // acceptFinished takes over the flaws of an earlier result. With --strict, they are an error.

@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,6 +46,14 @@ func guardArgs(c media.Container, decoders string) []string {
 		"-analyzeduration", "10M",
 		"-f", demuxerOf(c),
 	}
+}
+
+// pastHolesArgs returns the input options without which ffprobe takes a hole in a transport stream for its end.
+func pastHolesArgs(c media.Container) []string {
+	if c != media.MPEGTS {
+		return nil
+	}
+	return []string{"-resync_size", strconv.Itoa(math.MaxInt32)}
 }
 
 // largeWAVArgs returns the input options that ignore the length in the header of a WAV file over 4 GiB.

@@ -61,7 +61,7 @@ func (r *Runner) DecodeLimits(info media.Info, u Urgency) ProcessLimits {
 // a new result of begin. If the file is to blame for a failure, unfit says so.
 func (r *Runner) ProbeRows(ctx context.Context, p Params, args []string, begin func() func(row []string) error) (unfit string, err error) {
 	args = slices.Concat([]string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-print_format", "compact=nokey=1"},
-		args, p.GuardArgs(), []string{"-codec_whitelist", probeList, "-i", p.Source()})
+		args, pastHolesArgs(p.Info.Container), p.GuardArgs(), []string{"-codec_whitelist", probeList, "-i", p.Source()})
 	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFprobe, args: args}, func() *RowWriter { return &RowWriter{Take: begin()} })
 	return unfit, err
 }

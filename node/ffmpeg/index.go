@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 
 	"malla/node/media"
@@ -158,7 +159,7 @@ func packetArgs(path string, c media.Container, stream int) []string {
 		// parser would report that as damage.
 		args = append(args, "-fflags", "noparse")
 	}
-	args = append(args, guardArgs(c, probeList)...)
+	args = slices.Concat(args, pastHolesArgs(c), guardArgs(c, probeList))
 	return append(args, "-i", "file:"+path)
 }
 

@@ -50,7 +50,7 @@ var (
 	// unreadLine matches the program's own messages about a demuxer that has given up.
 	unreadLine = regexp.MustCompile(`Error during demuxing|^(\[error\] )?(file|concat):.*: Invalid data found`)
 
-	lineSource = regexp.MustCompile(`^(?:\[[^\]]+ @ [^\]]+\] )*?\[([^ \]]+) @ [^\]]+\] (?:\[(\w+)\] )?[^[]`)
+	lineSource = regexp.MustCompile(`^(?:\[[^\]]+ @ [^\]]+\] )*?\[(?:in#\d+/)?([^ \]]+) @ [^\]]+\] (?:\[(\w+)\] )?[^[]`)
 	lineStream = regexp.MustCompile(`ist#0:(\d+)|stream (?:#0:)?(\d+)`)
 )
 

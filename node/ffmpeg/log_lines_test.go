@@ -15,6 +15,7 @@ func TestCulpritOfALine(t *testing.T) {
 	for line, want := range map[string]Culprit{
 		"[matroska,webm @ 0x1] File ended prematurely":                                             Demuxer,
 		"[matroska,webm @ 000001f2] [error] File ended prematurely":                                Demuxer,
+		"[in#0/matroska,webm @ 0x1] [error] File ended prematurely":                                Demuxer,
 		"[in#0/ogg @ 0x1] [error] Error during demuxing: Invalid data found when processing input": Demuxer,
 		"[hevc @ 0x1] Could not find ref with POC 7":                                               VideoDecoder,
 		"[h264 @ 0x1] [info] concealing 80 DC, 80 AC, 80 MV errors in P frame":                     VideoDecoder,

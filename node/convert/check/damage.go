@@ -20,6 +20,9 @@ func (c Comparison) damageNotes(short bool) []note.Note {
 
 	switch {
 	case decodedLess && c.Damage.EndsBadly:
+		if last := len(spots) - 1; last >= 0 && spots[last].From > c.Damage.End-ffmpeg.SlackSeconds { // it says the same
+			spots, want = spots[:last], max(want, c.Plan.Trimmed(spots[last].From+spots[last].Missing))
+		}
 		return append(damage.Notes(spots), note.EndsEarly.With(note.Decimal(got, 1), note.Decimal(want, 1)))
 	case decodedLess && len(spots) == 1 && spots[0].Missing < lacking/2: // without timestamps, as in AVI and MP3, the rest moves up
 		spots[0].Missing = lacking

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"malla/node/convert/damage"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
@@ -129,6 +130,7 @@ func (c Comparison) endFlaws(p plan.StreamPair) []flaw {
 	if c.Plan.From != 0 || c.Plan.To != 0 { // the range may begin or end in a gap
 		slack += 2 * in.Longest
 	}
+	slack += damage.ClosedUp(c.Damage.Spots...)
 	off := want - (last - first) - got
 	if exact {
 		off = max(off, got-want)

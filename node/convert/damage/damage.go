@@ -2,7 +2,7 @@
 // packets and decoders show, never what a header claims.
 //
 //   - [Decode] finds where a demuxer or a decoder fails, and how much is missing there.
-//   - [Outages] finds where the packets of both video and audio are missing.
+//   - [Outages] finds where the packets of both video and audio are missing, or zeros have replaced them.
 //   - [MissingEnd] finds an end that is missing although the duration seems right.
 //
 // These are not damage: a pause in one track, a clock that jumps, and errors in the first and last frames of a
@@ -18,7 +18,7 @@ import (
 	"malla/node/convert/note"
 )
 
-// A Spot is a damaged part of a file. Its times are seconds from the start of the file.
+// A Spot is a damaged part of a file. Its times are seconds from the start of the file, as FFmpeg counts them.
 type Spot struct {
 	From    float64 `json:"from"`
 	To      float64 `json:"to"`
@@ -67,6 +67,7 @@ func (s Spot) with(later Spot) Spot {
 // Notes returns the flaws that tell users about merged spots.
 func Notes(spots []Spot) (notes []note.Note) {
 	const named, least = 5, 0.05 // spots; seconds
+	spots = inOriginal(spots)
 	for i, s := range spots {
 		if i == named && len(spots) > named+1 {
 			return append(notes, summary(spots[named:]))
@@ -78,6 +79,24 @@ func Notes(spots []Spot) (notes []note.Note) {
 		}
 	}
 	return notes
+}
+
+// ClosedUp returns by how many seconds the rest of the file moves up at the spots, because no timestamps keep their place.
+func ClosedUp(spots ...Spot) (seconds float64) {
+	for _, s := range spots {
+		seconds += max(0, s.Missing-(s.To-s.From))
+	}
+	return seconds
+}
+
+// inOriginal returns the spots with the times that they would have if nothing were missing before them.
+func inOriginal(spots []Spot) (moved []Spot) {
+	shift := 0.0
+	for _, s := range spots {
+		moved = append(moved, Spot{From: s.From + shift, To: s.To + shift, Missing: s.Missing})
+		shift += ClosedUp(s)
+	}
+	return moved
 }
 
 // IsNote reports whether n is one of the [Notes].

@@ -63,7 +63,7 @@ func logOf(words string) Findings {
 			"V": "[h264 @ 0x1] [error] error while decoding MB 1 2, bytestream -5",
 		}[word]
 		if line == "" {
-			line = "[showinfo@s0 @ 0x1] [info] n: 1 pts: 1 pts_time:" + word + " fmt:yuv420p"
+			line = "[metadata@s0 @ 0x1] [info] frame:1 pts:" + word + "000000 pts_time:" + word
 		}
 		log.take([]string{line})
 	}
@@ -126,7 +126,7 @@ func TestZerosCountOnlyAfterTheHeader(t *testing.T) {
 	for at, want := range map[int]bool{100: false, 500_000: true} {
 		file := bytes.Repeat([]byte{1}, 1<<20)
 		clear(file[at:][:10_000])
-		if got, err := HasZeros(bytes.NewReader(file), int64(len(file))); got != want || err != nil {
+		if got, err := HasZeros(bytes.NewReader(file), int64(len(file)), 0); got != want || err != nil {
 			t.Errorf("zeros at %d: got %t, %v, want %t", at, got, err, want)
 		}
 	}

@@ -1,10 +1,13 @@
 package damage
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -56,12 +59,23 @@ func (s Scope) args() []string {
 		trim = "trim=end=" + ffmpeg.Number(ffmpeg.Micro(s.Until-s.Zero))
 	}
 	for i, track := range s.Tracks {
-		name, of := "showinfo@s"+strconv.Itoa(i), ":"+strconv.Itoa(i)
-		filter, codec := "a"+name+",a"+trim+",aselect=0", "pcm_s16le"
-		if track.Type == "video" {
-			filter, codec = ffmpeg.PlainColorFilter(track)+name+"=checksum=0,"+trim+",select=0", "wrapped_avframe"
+		// From FFmpeg 7 on, tracks log at the same time. Unlike showinfo, metadata writes each line in one piece.
+		steps := []string{"settb=AVTB", "metadata=add:k:1", "metadata@s" + strconv.Itoa(i) + "=print:k", trim, "select=0"}
+		filter, codec := ffmpeg.PlainColorFilter(track)+strings.Join(steps, ","), "wrapped_avframe"
+		if track.Type == "audio" {
+			rate, samples := audioFrameOf(track)
+			filter = fmt.Sprintf("aformat=sample_rates=%d,asetnsamples=n=%d:p=0,a%s", rate, samples, strings.Join(steps, ",a"))
+			codec = "pcm_s16le"
 		}
+		of := ":" + strconv.Itoa(i)
 		args = append(args, "-map", ffmpeg.StreamSpec(track), "-filter"+of, filter, "-c"+of, codec)
 	}
 	return append(args, "-map_chapters", "-1", "-f", "null", "-")
+}
+
+// audioFrameOf returns the sample rate and the length that all logged frames of a track get. The log has no durations.
+func audioFrameOf(sound media.Stream) (rate, samples int) {
+	const perSecond = 25
+	rate = cmp.Or(sound.SampleRate, 48000)
+	return rate, max(1, rate/perSecond)
 }

@@ -25,7 +25,7 @@ type trackLog struct {
 	media.Stream
 	began     bool
 	end       float64 // of the latest frame
-	step      float64 // its duration
+	step      float64 // the duration of a frame
 	lastError float64
 	pause     float64 // the longest that the packets explain; +Inf if that is unknown
 }
@@ -39,7 +39,11 @@ const (
 func newFrameLog(s Scope) *frameLog {
 	l := &frameLog{scope: s, first: math.Inf(1)}
 	for _, track := range s.Tracks {
-		t := trackLog{Stream: track, lastError: math.Inf(-1), pause: math.Inf(1)}
+		t := trackLog{Stream: track, step: 1 / cmp.Or(track.FPS, media.DefaultFPS), lastError: math.Inf(-1), pause: math.Inf(1)}
+		if rate, samples := audioFrameOf(track); track.Type == "audio" {
+			t.step = float64(samples) / float64(rate)
+		}
+
 		switch {
 		case track.Type == "video" && track.Index < len(s.Times):
 			t.pause = s.Times[track.Index].Longest + minStart
@@ -51,7 +55,7 @@ func newFrameLog(s Scope) *frameLog {
 	return l
 }
 
-var frameLine = regexp.MustCompile(`^\[a?showinfo@s(\d+) .* pts_time:(-?[\d.e+-]+)(?:.* rate:(\d+) nb_samples:(\d+))?`)
+var frameLine = regexp.MustCompile(`^\[a?metadata@s(\d+) .* pts:(-?\d+) `) // in microseconds
 
 func (l *frameLog) take(row []string) error {
 	m := frameLine.FindStringSubmatch(row[0])
@@ -61,17 +65,13 @@ func (l *frameLog) take(row []string) error {
 	}
 
 	if i := int(media.Text(m[1]).Count(media.MaxStreams)); i < len(l.tracks) {
-		seconds := 1 / cmp.Or(l.tracks[i].FPS, media.DefaultFPS)
-		if rate := media.Text(m[3]).Number(); rate > 0 {
-			seconds = media.Text(m[4]).Number() / rate
-		}
-		l.frame(&l.tracks[i], media.Text(m[2]).Number(), seconds)
+		l.frame(&l.tracks[i], media.Text(m[2]).Number()/1e6)
 	}
 	return nil
 }
 
 // frame records a frame, and the gap before it if that is damage.
-func (l *frameLog) frame(t *trackLog, at, seconds float64) {
+func (l *frameLog) frame(t *trackLog, at float64) {
 	gap := at - t.end
 	afterError := t.end-t.lastError <= max(near, lag*t.step) || l.failedInProbe(t.end)
 	if t.began && gap > max(ffmpeg.MaxDrift, t.step/2) && (afterError || gap > t.pause) && !l.isStray(at) {
@@ -80,9 +80,9 @@ func (l *frameLog) frame(t *trackLog, at, seconds float64) {
 	}
 
 	if !t.began || !l.isStray(at) {
-		t.end = at + seconds
+		t.end = at + t.step
 	}
-	t.began, t.step, l.first = true, seconds, min(l.first, at)
+	t.began, l.first = true, min(l.first, at)
 }
 
 // failedInProbe reports whether the demuxer may have failed at a time, while FFmpeg was still reading ahead to open the file.

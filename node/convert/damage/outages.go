@@ -2,6 +2,7 @@ package damage
 
 import (
 	"context"
+	"io"
 	"math"
 	"strconv"
 
@@ -12,30 +13,43 @@ import (
 // MinOutage is the fewest seconds without video and audio that count as missing.
 const MinOutage = 0.5
 
-// Outages lists the packets of a file, and returns where both its main video and its main audio have none. That finds
-// parts that were lost cleanly, such as those of a download that skipped a fragment. For an MPEG stream, p needs its Scan.
-// The errors are those of this node, or of ctx.
-func Outages(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params) ([]Spot, error) {
-	film, hasFilm := p.Info.Video()
+// Outages lists the packets of a file, which f reads too. It returns where both its main video and its main audio have none,
+// and where the demuxer has silently skipped zeros. That finds parts that were lost without an error, such as those of a
+// download that skipped a fragment. For an MPEG stream, p needs its Scan. The errors are those of this node, of f, or of ctx.
+func Outages(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, f *io.SectionReader) ([]Spot, error) {
+	film, _ := p.Info.Video()
 	sound, hasSound := p.Info.Audio()
-	if !hasFilm || !hasSound {
-		return nil, nil
-	}
-
-	var clocks map[string]*packetClock
-	_, err := r.ProbeRows(ctx, p, []string{"-show_entries", "packet=stream_index,pts_time,dts_time,pos"}, func() func([]string) error {
-		clocks = map[string]*packetClock{strconv.Itoa(film.Index): newPacketClock(p), strconv.Itoa(sound.Index): newPacketClock(p)}
+	var video, audio *packetClock
+	var bytes *byteTrail
+	entries := []string{"-show_entries", "packet=stream_index,pts_time,dts_time,size,pos"}
+	unfit, err := r.ProbeRows(ctx, p, entries, func() func([]string) error {
+		video, audio, bytes = newPacketClock(p), newPacketClock(p), &byteTrail{}
 		return func(f []string) error {
-			if len(f) >= 5 && f[0] == "packet" && clocks[f[1]] != nil {
-				clocks[f[1]].take(f[2], f[3], media.Text(f[4]).Number())
+			if len(f) < 6 || f[0] != "packet" {
+				return nil
+			}
+			size, position := media.Text(f[4]).Number(), media.Text(f[5]).Number()
+			bytes.take(int64(position), int64(size), video.now())
+			switch stream := int(media.Text(f[1]).Count(media.MaxStreams)); {
+			case stream == film.Index:
+				video.take(f[2], f[3], position)
+				bytes.resume(video.now())
+			case stream == sound.Index && hasSound:
+				audio.take(f[2], f[3], position)
 			}
 			return nil
 		}
 	})
-	if err != nil {
+	if err != nil || video == nil {
 		return nil, err
 	}
-	return overlaps(clocks[strconv.Itoa(film.Index)].gaps, clocks[strconv.Itoa(sound.Index)].gaps), nil
+
+	spots := overlaps(video.gaps, audio.gaps)
+	if unfit != "" || p.Info.Estimated || p.Info.Container.IsMPEG() {
+		return spots, nil
+	}
+	skipped, err := bytes.spots(f, video.now(), p.Info.Duration-max(video.now(), audio.now()))
+	return append(spots, skipped...), err
 }
 
 // A packetClock finds the gaps between the packets of a track.
@@ -80,12 +94,20 @@ func (c *packetClock) take(pts, dts string, position float64) {
 		c.zero += step - c.step
 	case step <= 0: // frames in decoding order
 		at = c.last
-	case step > MinOutage:
+	case step > max(MinOutage, 2*c.step) && c.step > 0: // some packets are that long
 		c.gaps = append(c.gaps, Spot{From: from, To: at - c.zero, Missing: step - c.step})
 	default:
 		c.step = step
 	}
 	c.began, c.last, c.position = true, at, max(c.position, position)
+}
+
+// now returns the second of the file at which the latest packet ends.
+func (c *packetClock) now() float64 {
+	if !c.began {
+		return 0
+	}
+	return c.last + c.step - c.zero
 }
 
 // overlaps returns what is missing from both of two tracks.

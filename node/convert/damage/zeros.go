@@ -24,12 +24,23 @@ func (s *sampler) isZero(at int64) bool {
 	return s.err == nil && bytes.Equal(sample[:], zeros[:])
 }
 
-// HasZeros reports whether samples of a file have a run of zeros. It is only a hint, for files that are copied without
-// being decoded. Its errors are those of f.
-func HasZeros(f io.ReaderAt, size int64) (bool, error) {
+// isRun reports whether a range seems to have only zeros.
+func (s *sampler) isRun(from, length int64) bool {
+	const parts = 8
+	for i := range int64(parts + 1) {
+		if !s.isZero(from + length*i/parts) {
+			return false
+		}
+	}
+	return true
+}
+
+// HasZeros reports whether samples of a file have a run of zeros that is longer than silence explains. It is only a hint,
+// for files that are copied without being decoded. Its errors are those of f.
+func HasZeros(f io.ReaderAt, size, silence int64) (bool, error) {
 	s := sampler{file: f}
-	for at := max(size/50, 4*sampleBytes); at+sampleBytes <= size && s.err == nil; at += max(sampleBytes, size/samples) { // headers may have padding
-		if s.isZero(at) {
+	for at := max(size/50, 4*sampleBytes); at+silence+sampleBytes <= size && s.err == nil; at += max(sampleBytes, size/samples) { // headers may have padding
+		if s.isRun(at, silence) {
 			return true, nil
 		}
 	}

@@ -84,7 +84,7 @@ func (p *passes) survey(ctx context.Context, a attempt) (audioFormats, error) {
 	return seen, err
 }
 
-var frameTime = regexp.MustCompile(`^\[ashowinfo@s(\d{1,3}) .* pts_time:(\S+)`)
+var frameTime = regexp.MustCompile(`^\[ashowinfo@s(\d{1,3}) .*? pts_time:(\S+)`)
 
 // asFed returns a track as the feeder delivers it. A downmix is left to the feeder, so that it lowers
 // only the parts that have more channels.
@@ -168,7 +168,8 @@ type trackFormat struct {
 // audioFormats maps each format in the log of [surveyArgs] to its total seconds.
 type audioFormats map[trackFormat]float64
 
-var frameLine = regexp.MustCompile(`^\[ashowinfo@s(\d+) .* channels:(\d+) chlayout:(.*) rate:(\d+) nb_samples:(\d+)`)
+// frameLine matches only the first frame of a line. From FFmpeg 7 on, those of other tracks may follow.
+var frameLine = regexp.MustCompile(`^\[ashowinfo@s(\d+) .*? channels:(\d+) chlayout:(.*?) rate:(\d+) nb_samples:(\d+)`)
 
 func (seen audioFormats) take(line []string) error {
 	const most = 1000

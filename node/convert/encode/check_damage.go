@@ -2,6 +2,7 @@ package encode
 
 import (
 	"context"
+	"io"
 	"os"
 	"slices"
 
@@ -42,26 +43,24 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		found = *search.decoded
 	}
 
-	if !search.searched && a.plan.Format.Kind == media.Video && (search.decoded != nil || mayHaveOutage(a, c.In)) {
-		if search.outages, err = damage.Outages(ctx, e.runner, a.Params); err != nil {
+	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
+	if err != nil {
+		return found, err
+	}
+	defer in.Close()
+
+	suspect := search.decoded != nil || mayHaveOutage(a, c.In) || mayHaveSkipped(a, c)
+	if !search.searched && a.plan.Format.Kind == media.Video && suspect {
+		if search.outages, err = damage.Outages(ctx, e.runner, a.Params, io.NewSectionReader(in, 0, in.Size)); err != nil {
 			return found, err
 		}
 		search.searched = true
 	}
 
-	end, err := a.missingEnd(ctx)
+	end, err := damage.MissingEnd(in, in.Size, a.Info)
 	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages, end), a.plan.From, a.plan.To)
 	report.Damage = damage.Merge(found.Spots)
 	return found, err
-}
-
-func (a attempt) missingEnd(ctx context.Context) ([]damage.Spot, error) {
-	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	return damage.MissingEnd(in, in.Size, a.Info)
 }
 
 // findForeignDamage is [Encoder.findDamage] for an output from another machine, whose release may not look for damage.
@@ -90,8 +89,7 @@ func lostFrames(c check.Comparison) bool {
 func (a attempt) copiesZeros(ctx context.Context) bool {
 	copied := a.tracks.Copied()
 	checksItself := a.Info.Container == media.Matroska || a.Info.Container == media.WebM
-	mayBeSilent := slices.ContainsFunc(a.Info.Streams, func(s media.Stream) bool { return spec.IsPCM(s.Codec) })
-	if a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound || checksItself || mayBeSilent {
+	if a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound || checksItself {
 		return false
 	}
 
@@ -100,8 +98,40 @@ func (a attempt) copiesZeros(ctx context.Context) bool {
 		return true // decoding will report it
 	}
 	defer in.Close()
-	zeros, err := damage.HasZeros(in, in.Size)
+	zeros, err := damage.HasZeros(in, in.Size, silentBytes(a.Info))
 	return zeros || err != nil
+}
+
+// silentBytes returns how many zeros in a row the uncompressed audio of a file may have.
+func silentBytes(info media.Info) (bytes int64) {
+	const perSample, seconds = 4, 2 // at most, between two frames of a film
+	for _, s := range info.Streams {
+		switch {
+		case !spec.IsPCM(s.Codec):
+		case info.Kind == media.Audio:
+			return info.Size
+		default:
+			bytes += int64(s.SampleRate) * int64(s.Channels) * perSample * seconds
+		}
+	}
+	return bytes
+}
+
+// mayHaveSkipped reports whether the output is shorter than an input whose demuxer may skip damage without a word.
+func mayHaveSkipped(a attempt, c check.Comparison) bool {
+	if a.Info.Estimated || a.Info.DeclaresItsSize() || a.Info.Container.IsMPEG() {
+		return false
+	}
+	got := c.Out.Duration
+	if c.NonVideo {
+		got = 0
+		for _, track := range c.Out.Times {
+			if track.Type == "audio" {
+				got = max(got, track.End-c.Shift)
+			}
+		}
+	}
+	return got < a.plan.Duration()-damage.MinOutage
 }
 
 // mayHaveOutage reports whether both the video and the audio pause somewhere.

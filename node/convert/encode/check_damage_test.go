@@ -40,6 +40,13 @@ func cutOff(twelfths float64) func([]byte) []byte {
 	return func(b []byte) []byte { return b[:int(float64(len(b))*twelfths/12)] }
 }
 
+// zeroedFragments overwrites the last third of a fragmented MP4, from the start of a fragment on.
+func zeroedFragments(b []byte) []byte {
+	from := len(b) * 15 / 24
+	clear(b[from+bytes.Index(b[from:], []byte("moof"))-4:])
+	return b
+}
+
 // garbled overwrites a few bytes in the middle of a file.
 func garbled(b []byte) []byte {
 	copy(b[len(b)/2:], bytes.Repeat([]byte{0xff, 0x55, 0x12}, 40))
@@ -122,6 +129,11 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 		{"hole.ts", damageFilm + damageH264 + "-c:a ac3", hole, quickly, "part_missing", 5, 3.5, true},
 		{"hole.vob", damageFilm + "-c:v mpeg2video -q:v 2 -c:a ac3", hole, quickly, "part_missing", 5, 3.5, true},
 		{"hole.avi", damageFilm + "-c:v mpeg4 -q:v 2 -c:a ac3", hole, quickly, "part_missing", 5, 3, false},
+		{"whole frames.avi", damageFilm + "-c:v mjpeg -q:v 2 -c:a pcm_s16le", hole, quickly, "part_missing", 5, 3, false},
+		{"end.avi", damageFilm + "-c:v mpeg4 -q:v 2 -c:a ac3", zeroed(9, 11.8), quickly, "part_missing", 9, 3, false},
+		{"tracks.mp4", damageFilm + damageH264 + "-map 0 -map 1 -map 1 -map 1 -map 1", zeroed(2, 5), quickly, "part_missing", 2, 3.5, false},
+		{"fragments.mp4", damageFilm + damageH264 + "-movflags frag_keyframe+empty_moov", zeroedFragments, quickly, "part_missing", 8, 4, true},
+		{"copied.mov", damageFilm + "-c:v prores_ks -c:a pcm_s16le -ar 8000", hole, spec.Options{VideoCodec: "copy"}, "part_missing", 5, 3, false},
 		{"hole.flv", damageFilm + damageH264 + "-c:a aac", hole, quickly, "part_missing", 5, 3.5, false},
 		{"hole.wmv", damageFilm + "-c:v wmv2 -q:v 2", hole, quickly, "part_missing", 5, 3.5, false},
 		{"hole.webm", damageFilm + "-c:v libvpx -deadline realtime -b:v 1M", hole, quickly, "part_missing", 5, 3.5, false},
@@ -182,6 +194,28 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 	}
 }
 
+func TestDamageAfterAHoleHasTheTimeOfTheOriginal(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	twoHoles := func(b []byte) []byte { return zeroed(9, 10)(zeroed(2, 6)(b)) }
+	for name, codecs := range map[string]string{"in.ts": damageH264 + "-c:a ac3", "in.avi": "-c:v mjpeg -q:v 2 -c:a pcm_s16le"} {
+		film := strings.ReplaceAll(damageFilm, "d=12", "d=36") + codecs // the first hole is so long that FFmpeg closes it
+		in := mediatest.Write(t, name, twoHoles(mediatest.Read(t, ffmpegtest.Make(t, name, strings.Fields(film)...))))
+		for way, flaws := range flawsWholeAndSplit(t, in, "mkv", quickly) {
+			var got []int
+			for _, flaw := range flaws {
+				var at, missing float64
+				fmt.Sscanf(flaw.Args["at"], "0:%f", &at)
+				fmt.Sscan(flaw.Args["seconds"], &missing)
+				got = append(got, int(math.Round(at/3)), int(math.Round(missing/3))) // in twelfths
+			}
+			if !slices.Equal(got, []int{2, 4, 9, 1}) {
+				t.Errorf("%s, %s: got %q, want 12 s at 0:06 and 3 s at 0:27", name, way, note.Texts(flaws))
+			}
+		}
+	}
+}
+
 func TestDamageDoesNotCostTheAudioItsCodec(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
@@ -220,6 +254,8 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 		{"late subtitle, kept.mkv", late + damageFilm + damageH264 + "-write_crc32 0", withoutTags, quickly},
 		{"still picture.mkv", damageFilm + damageH264 + pause, nil, quickly},
 		{"silent still picture.mp4", damageVideo + damageH264 + pause + "-g 25", nil, quickly},
+		{"slides.mkv", damageFilm + damageH264 + "-r 1 -ar 8000 -c:a flac -frame_size 8192", nil, quickly},
+		{"padded.avi", damageFilm + "-c:v mpeg4 -c:a ac3", func(b []byte) []byte { return append(b, make([]byte, len(b))...) }, quickly},
 		{"broadcast.ts", damageFilm + damageH264 + "-c:a ac3", func(b []byte) []byte { return b[len(b)/7/188*188 : len(b)*9/10] }, quickly},
 		{"broadcast in MPEG-2.ts", damageFilm + "-c:v mpeg2video -bf 2 -q:v 2", func(b []byte) []byte { return b[len(b)/7 : len(b)*9/10] }, quickly},
 		{"joined.ts", damageFilm + damageH264 + "-c:a ac3", func(b []byte) []byte { return slices.Repeat(b, 2) }, quickly},

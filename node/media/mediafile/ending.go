@@ -36,13 +36,15 @@ func AddEnding(f io.ReaderAt, size int64, info *media.Info) {
 }
 
 // MissingShare returns which share of its packets a file lacks because it was cut off, if its duration does not show that.
-// For AVI, WAV and Windows Media, FFmpeg reports the duration of what is left. It returns only read errors.
+// For AVI, WAV, Windows Media and fragmented MP4, FFmpeg reports the duration of what is left. It returns only read errors.
 func MissingShare(f io.ReaderAt, size int64, c media.Container) (float64, error) {
 	r, least := binio.NewReader(f, size), 0.0
 	var packets media.Span
 	switch c {
 	case media.AVI, media.WAV:
 		packets = riff.DeclaredPackets(r)
+	case media.MOV:
+		packets, size = media.Span{To: size}, mp4.ZeroedFrom(r)
 	case media.ASF:
 		packets, least = asf.DeclaredPackets(r), 0.045 // up to there, FFmpeg believes the header
 	}

@@ -129,6 +129,25 @@ func nonEmpty(r *binio.Reader, sizes box) (texts []bool) {
 // IsFragmented reports whether the index announces fragments, of which any number may follow.
 func IsFragmented(r *binio.Reader) bool { return find(r, box{to: r.Size}, "moov", "mvex").kind != "" }
 
+// ZeroedFrom returns the offset at which zeros replace the next box of a fragmented file, or else its size. FFmpeg finds no
+// fragments after that.
+func ZeroedFrom(r *binio.Reader) int64 {
+	if !IsFragmented(r) {
+		return r.Size
+	}
+	for at := int64(0); ; {
+		next, ok := boxAt(r, at, r.Size)
+		switch {
+		case ok:
+			at = next.to
+		case next.kind == "\x00\x00\x00\x00":
+			return at
+		default:
+			return r.Size
+		}
+	}
+}
+
 // LastFrame returns when the last frame of a stream is shown, or zero if that is unknown.
 func LastFrame(r *binio.Reader, stream int) media.Period {
 	all := Timeline(r, nil)
