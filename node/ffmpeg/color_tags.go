@@ -29,7 +29,7 @@ func PlainColor(film media.Stream) media.Color {
 	if c.Transfer == media.ReservedColor || slices.Contains(rareTransfers, c.Transfer) {
 		c.Transfer = ""
 	}
-	if c.Primaries == media.ReservedColor {
+	if c.HasUnusablePrimaries() {
 		c.Primaries = ""
 	}
 	return c
@@ -49,6 +49,9 @@ func PlainColorFilter(film media.Stream) string {
 	}
 	if plain.Primaries != film.Color.Primaries {
 		options = append(options, "color_primaries=unknown")
+	}
+	if film.Codec == "prores" && plain.HDR() && plain.Primaries == "bt2020" && plain.Matrix == "bt2020nc" { // its frames may lack the tags
+		options = []string{"colorspace=bt2020nc", "color_trc=" + plain.Transfer, "color_primaries=bt2020"}
 	}
 	if options == nil {
 		return ""
@@ -71,17 +74,20 @@ func RareColorFilter(c media.Color) string {
 	return "setparams=" + strings.Join(options, ":")
 }
 
-// headerFilters names the bitstream filters that can change the colour tags of a codec.
-var headerFilters = map[string]string{"h264": "h264_metadata", "hevc": "hevc_metadata", "av1": "av1_metadata", "mpeg2video": "mpeg2_metadata"}
+// matrixRemovers has the bitstream filters that remove the matrix from the header of a codec.
+var matrixRemovers = map[string]string{
+	"h264": "h264_metadata=matrix_coefficients=2", "hevc": "hevc_metadata=matrix_coefficients=2", "av1": "av1_metadata=matrix_coefficients=2",
+	"mpeg2video": "mpeg2_metadata=matrix_coefficients=2", "vp9": "vp9_metadata=color_space=unknown",
+}
 
 // PlainMatrixArgs returns the input options for decoding a video whose matrix has a reserved value, as on some Android
 // phones. FFmpeg 7 refuses that before the first filter, so it is removed from the packets.
 func (r *Runner) PlainMatrixArgs(film media.Stream) []string {
-	filter := headerFilters[film.Codec]
+	filter := matrixRemovers[film.Codec]
 	if film.Color.Matrix != media.ReservedColor || filter == "" || !r.tools.dialect.checksMatrix {
 		return nil
 	}
-	return []string{"-bsf:" + strconv.Itoa(film.Index), filter + "=matrix_coefficients=2"}
+	return []string{"-bsf:" + strconv.Itoa(film.Index), filter}
 }
 
 // withPlainMatrix adds [Runner.PlainMatrixArgs] to arguments that filter the video of p.

@@ -17,6 +17,11 @@ type Color struct {
 // ReservedColor is FFmpeg's name for the values of a tag that have no meaning.
 const ReservedColor = "reserved"
 
+// HasUnusablePrimaries reports whether the primaries mean nothing, or are those of EBU Tech 3213, which x265 refuses.
+func (c Color) HasUnusablePrimaries() bool {
+	return c.Primaries == ReservedColor || c.Primaries == "ebu3213"
+}
+
 // HDR reports whether the transfer function is PQ or HLG.
 func (c Color) HDR() bool { return c.Transfer == "smpte2084" || c.Transfer == "arib-std-b67" }
 

@@ -10,6 +10,7 @@ type TrackTimes struct {
 	End     float64
 	Tail    float64 // duration of the last packet, by which End may be wrong
 	Last    float64 // of an MP4: how long the last packet is shown, unless an edit list ends the track earlier
+	Hidden  float64 // of an MP4: how much of its start an edit list hides
 	Longest float64 // longest time from one packet to the next
 
 	// Drift is how far the timestamps of audio get from the time that its samples take to play. Gaps

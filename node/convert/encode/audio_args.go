@@ -16,7 +16,7 @@ import (
 // own, since tracks may differ in every respect.
 func audioArgs(a attempt) []string {
 	if a.tracks.Copied().Sound {
-		return []string{"-c:a", "copy"}
+		return append([]string{"-c:a", "copy"}, hiddenAudioArgs(a)...)
 	}
 	var args []string
 	for i, sound := range a.tracks.Sounds() {
@@ -26,6 +26,23 @@ func audioArgs(a attempt) []string {
 			args = append(args, "-c"+at, "copy", "-time_base"+at, "1/"+strconv.FormatInt(joined.rate, 10))
 		} else {
 			args = append(args, audioTrackArgs(a, at, sound)...)
+		}
+	}
+	return append(args, hiddenAudioArgs(a)...)
+}
+
+// longestPriming is how many seconds at the start of a track an encoder may hide.
+const longestPriming = 0.25
+
+// hiddenAudioArgs returns the options that leave out the packets which a trimmed MP4 hides. Matroska would play them, and
+// the track would have to be encoded.
+func hiddenAudioArgs(a attempt) (args []string) {
+	if !a.plan.Preserve || a.plan.Format.Container != media.Matroska || a.plan.Tracks.Copied().Film {
+		return nil
+	}
+	for i, sound := range a.tracks.Sounds() {
+		if a.tracks.Copies(sound) && sound.Index < len(a.times) && a.times[sound.Index].Hidden > longestPriming {
+			args = append(args, "-copypriorss:a:"+strconv.Itoa(i), "0")
 		}
 	}
 	return args

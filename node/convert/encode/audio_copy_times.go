@@ -29,7 +29,7 @@ func (e *Encoder) checkCopiedTimes(ctx context.Context, a attempt) error {
 		if !a.plan.MustCopy(sound) || !gapless && !mayHide {
 			continue
 		}
-		priming := 0.25 // seconds that an encoder may hide
+		priming := longestPriming
 		if spec.IsPCM(sound.Codec) {
 			priming = check.MaxUneven
 		}

@@ -26,7 +26,7 @@ func (v Video) Color() media.Color {
 	if c.Transfer == media.ReservedColor {
 		c.Transfer = ""
 	}
-	if c.Primaries == media.ReservedColor {
+	if c.HasUnusablePrimaries() {
 		c.Primaries = ""
 	}
 

@@ -91,6 +91,7 @@ func AddMissingTags(f io.ReaderAt, size int64, info *media.Info) {
 		mp4.AddValues(r, people)
 		mp4.AddTrackNames(r, info)
 		mp4.AddCrop(r, info)
+		mp4.AddHDR(r, info)
 		mp4.AddForcedFlags(r, info)
 	case media.WAV, media.DSDIFF: // FFmpeg reads only one of their two kinds of tags, or none
 		riff.AddMissingTags(r, info, people)

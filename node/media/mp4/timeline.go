@@ -72,7 +72,7 @@ func (t *track) times(trak box, frame float64) (times media.TrackTimes, ok bool)
 		}
 		return step >= 0
 	})
-	times.End, times.Last = at, times.Tail
+	times.End, times.Last, times.Hidden = at, times.Tail, shown.From-zero
 	if shown.To < at-times.Tail {
 		times.End, times.Tail, times.Last = shown.To, times.Longest, 0
 	}
