@@ -21,6 +21,7 @@ type Comparison struct {
 	Kept     plan.Tracks // what the output should have
 	In, Out  Description
 	Shift    float64 // seconds that were added to the output's timestamps
+	Cuts     float64 // seconds that the clock of an MPEG stream skips, as where adverts were cut out
 	Joined   bool    // the output was assembled from segments
 	NonVideo bool    // the output has everything but the video, and only its times are known
 
@@ -45,7 +46,7 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 		} else {
 			err = cmp.Or(checkEditList(c.Plan, c.Out.Info, copied, c.Run.Frames), Output(c.Plan, c.Out.Info))
 		}
-		if errors.Is(err, ffmpeg.ErrShort) && (!strict || c.Damage.EndsBadly) {
+		if errors.Is(err, ffmpeg.ErrShort) && (!strict || c.Damage.EndsBadly || c.isExplained(damage.Merge(c.Damage.Spots))) {
 			short, err = true, nil // a damaged input is converted as far as possible
 		}
 		if err != nil {

@@ -32,9 +32,9 @@ func (c Comparison) damageNotes(short bool) []note.Note {
 	return damage.Notes(spots)
 }
 
-// isExplained reports whether the output is shorter only by what is missing at the spots.
+// isExplained reports whether the output is shorter only by what is missing at the spots, and by its cuts.
 func (c Comparison) isExplained(spots []damage.Spot) bool {
-	missing := 0.0
+	missing := c.Cuts
 	for _, s := range spots {
 		missing += s.Missing
 	}

@@ -130,7 +130,7 @@ func (c Comparison) endFlaws(p plan.StreamPair) []flaw {
 	if c.Plan.From != 0 || c.Plan.To != 0 { // the range may begin or end in a gap
 		slack += 2 * in.Longest
 	}
-	slack += damage.ClosedUp(c.Damage.Spots...)
+	slack += max(c.Cuts, damage.ClosedUp(c.Damage.Spots...))
 	off := want - (last - first) - got
 	if exact {
 		off = max(off, got-want)

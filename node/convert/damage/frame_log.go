@@ -138,6 +138,14 @@ func (l *frameLog) findings() Findings {
 			l.spots = slices.DeleteFunc(l.spots, func(s Spot) bool { return s.From >= l.scope.Zero+t.end-edge })
 		}
 	}
+	for _, t := range l.tracks {
+		stopsIn := func(s Spot) bool {
+			return s.Missing > 0 && s.From-near <= l.scope.Zero+t.end && l.scope.Zero+t.end <= s.To
+		}
+		if t.began && t.end < end-near && slices.ContainsFunc(l.spots, stopsIn) { // it never resumes
+			l.add(Spot{From: t.end, To: end, Missing: end - t.end})
+		}
+	}
 	if missing := l.missingStart(); missing >= minStart {
 		l.add(Spot{To: l.first, Missing: missing})
 	}

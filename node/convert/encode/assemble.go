@@ -34,7 +34,7 @@ func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, p
 	if err != nil {
 		return report, err
 	}
-	if err = e.checkJoined(ctx, a, j, &report); err != nil {
+	if err = e.checkJoined(ctx, a, x, j, &report); err != nil {
 		e.runner.Discard(a.Output)
 	}
 	return report, err

@@ -16,6 +16,7 @@ import (
 // returns [ffmpeg.ErrBadOutput] if the output is of no use, or if encoding what was copied may mend it.
 func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, report *Report) (err error) {
 	c.NonVideo, c.Run, c.Lowered = a.skipVideo, report.Result, report.Lowered
+	c.Cuts = max(c.Cuts, a.Scan.Skipped)
 	info := nonVideoInfo(a)
 	switch {
 	case a.skipVideo && info.Container == tagsOnly:
@@ -50,7 +51,7 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 // output is then judged by the packets.
 func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Comparison, report *Report) (check.Comparison, error) {
 	mismatch := check.Length(c.Plan, c.Out.Info)
-	explained := errors.Is(mismatch, ffmpeg.ErrShort) && (c.Damage.EndsBadly || len(c.Damage.Spots) > 0)
+	explained := errors.Is(mismatch, ffmpeg.ErrShort) && (c.Damage.EndsBadly || len(c.Damage.Spots) > 0 || c.Cuts > 0)
 	if mismatch == nil || explained || c.Joined || c.NonVideo {
 		return c, nil
 	}
@@ -68,7 +69,7 @@ func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Compari
 
 // checkJoined is [Encoder.check] for the output of [Encoder.Assemble], which has no input to read.
 // [Encoder.Audio] has compared the times and the tags of its output with the input.
-func (e *Encoder) checkJoined(ctx context.Context, a attempt, j Join, report *Report) error {
+func (e *Encoder) checkJoined(ctx context.Context, a attempt, x media.Index, j Join, report *Report) error {
 	a.tracks = a.tracks.AsEncoded("audio") // any track may have been mended
 	rest, err := check.Describe(ctx, e.runner, nonVideoInfo(a), j.Rest)
 	if err != nil {
@@ -76,6 +77,9 @@ func (e *Encoder) checkJoined(ctx context.Context, a attempt, j Join, report *Re
 	}
 	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: rest.TagNames}, Joined: true}
 	c.Damage.Spots = j.Damage
+	if jumps := x.MPEG.Jumps; len(jumps) > 0 {
+		c.Cuts = -float64(jumps[len(jumps)-1].Shift) * x.TimeBase.Float()
+	}
 	return e.check(ctx, a, c, report)
 }
 

@@ -220,8 +220,12 @@ func TestDamageDoesNotCostTheAudioItsCodec(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	film := mediatest.Read(t, ffmpegtest.Make(t, "in.mkv", strings.Fields(damageFilm+damageH264+"-c:a ac3")...))
-	for want, change := range map[string]func([]byte) []byte{"part_missing": zeroed(5, 8), "ends_early": cutOff(9)} {
-		in := mediatest.Write(t, "in.mkv", change(slices.Clone(film)))
+	avi := mediatest.Read(t, ffmpegtest.Make(t, "in.avi", strings.Fields(damageFilm+"-c:v mpeg4 -q:v 2 -c:a ac3")...))
+	for in, want := range map[string]string{
+		mediatest.Write(t, "hole.mkv", zeroed(5, 8)(slices.Clone(film))): "part_missing",
+		mediatest.Write(t, "cut.mkv", cutOff(9)(film)):                   "ends_early",
+		mediatest.Write(t, "hole.avi", zeroed(5, 8)(avi)):                "part_missing",
+	} {
 		report, _, codes, err := notesOf(t, ffmpegtest.Runner(t), in, "mkv", spec.Options{Preset: "ultrafast", Preserve: spec.On})
 		if err != nil || codes != want || !report.Copied.Sound {
 			t.Errorf("got %q and %v, want a copy of the audio, and only the flaw %s", note.Texts(report.Notes), err, want)
@@ -241,6 +245,7 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	const pause = `-vf select=not(between(t\,4\,8)) ` + ffmpeg.FPSModeFlag + " vfr "
+	const adverts = `-vf setpts=PTS+gte(T\,6)*30/TB -af asetpts=PTS+gte(T\,6)*30/TB ` + ffmpeg.FPSModeFlag + " vfr"
 	late := "-i " + mediatest.Write(t, "late.srt", []byte("1\n00:00:11,000 --> 00:00:16,000\nThe end\n")) + " "
 	withoutTags := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("DURATION"), []byte("SOME_TAG")) }
 	for _, row := range []struct {
@@ -258,6 +263,7 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 		{"padded.avi", damageFilm + "-c:v mpeg4 -c:a ac3", func(b []byte) []byte { return append(b, make([]byte, len(b))...) }, quickly},
 		{"broadcast.ts", damageFilm + damageH264 + "-c:a ac3", func(b []byte) []byte { return b[len(b)/7/188*188 : len(b)*9/10] }, quickly},
 		{"broadcast in MPEG-2.ts", damageFilm + "-c:v mpeg2video -bf 2 -q:v 2", func(b []byte) []byte { return b[len(b)/7 : len(b)*9/10] }, quickly},
+		{"without adverts.ts", damageFilm + damageH264 + "-c:a ac3 " + adverts, nil, spec.Options{Preset: "ultrafast", Preserve: spec.On}},
 		{"joined.ts", damageFilm + damageH264 + "-c:a ac3", func(b []byte) []byte { return slices.Repeat(b, 2) }, quickly},
 		{"damage outside the range.mp4", damageFilm + damageH264, zeroed(8, 10), spec.Options{Preset: "ultrafast", From: 1, To: 6}},
 	} {

@@ -16,6 +16,9 @@ type Scan struct {
 	// to a jump of the clock.
 	Pause float64
 
+	// Skipped is the most seconds that the timestamps of a track skip in all. FFmpeg closes the long jumps among them.
+	Skipped float64
+
 	// AACChanges means that an AAC track changes its channels or its sample rate. MP4 and Matroska
 	// store those only once, so such a track cannot be copied into them.
 	AACChanges bool
@@ -58,6 +61,7 @@ type scannedTrack struct {
 	timed       bool
 	since, last int64    // decoding times of its latest stretch without a jump
 	format      uint32   // see [mpegaudio.ADTSFrame]
+	skipped     float64  // seconds in all its jumps ahead
 	gap         [2]int64 // decoding times before and after its latest jump ahead
 }
 
@@ -160,6 +164,8 @@ func (s *scanner) advance(t *scannedTrack, due int64) {
 	case step > slack:
 		t.gap = [2]int64{t.last, due}
 		t.since, s.jump = due, max(s.jump, float64(step)/Second)
+		t.skipped += float64(step) / Second
+		s.Skipped = max(s.Skipped, t.skipped)
 		if step <= tsPause { // a longer one is probably a cut, not lost reception
 			s.outage = max(s.outage, float64(step)/Second)
 		}

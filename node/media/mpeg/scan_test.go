@@ -37,10 +37,10 @@ func TestScanTellsPausesFromJumpsOfTheClock(t *testing.T) {
 		want      Scan
 	}{
 		"nothing is missing":   {media.MPEGPS, programStream(seconds{}, seconds{0, 30}), Scan{}},
-		"the audio pauses":     {media.MPEGPS, programStream(seconds{5, 25}, seconds{0, 30}), Scan{Pause: 20}},
-		"reception is lost":    {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{10, 15}), Scan{Pause: 6}},
-		"adverts were cut out": {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{300, 305}), Scan{}},
-		"clips were joined":    {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{0, 5}, seconds{10, 15}), Scan{}},
+		"the audio pauses":     {media.MPEGPS, programStream(seconds{5, 25}, seconds{0, 30}), Scan{Pause: 20, Skipped: 20}},
+		"reception is lost":    {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{10, 15}), Scan{Pause: 6, Skipped: 6}},
+		"adverts were cut out": {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{300, 305}), Scan{Skipped: 296}},
+		"clips were joined":    {media.MPEGPS, programStream(seconds{}, seconds{0, 5}, seconds{0, 5}, seconds{10, 15}), Scan{Skipped: 6}},
 		"AAC stays stereo":     {media.AAC, slices.Concat(adtsFrames(1)[:7], []byte("a tag"), adtsFrames(2)), Scan{}},
 		"AAC becomes stereo":   {media.AAC, slices.Concat(adtsFrames(1), adtsFrames(2)), Scan{AACChanges: true}},
 	} {
