@@ -140,8 +140,11 @@ func (a attempt) trackHeader(s media.Stream) media.TrackHeader {
 // fullLanguage returns a language tag if it is valid, and says more than the short code that FFmpeg copies.
 func fullLanguage(full, short string) string {
 	const longest = 64
+	if len(full) > longest {
+		return ""
+	}
 	tag, err := language.Raw.Parse(full)
-	if err != nil || len(full) > longest {
+	if err != nil {
 		return ""
 	}
 	code, rest, regional := strings.Cut(tag.String(), "-")

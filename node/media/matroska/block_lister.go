@@ -154,7 +154,7 @@ func (l *BlockLister) step(b []byte) bool {
 
 func (l *BlockLister) addTrack(entry []byte) bool {
 	var number, kind uint64
-	for _, e := range elements(entry) {
+	for e := range eachElement(entry) {
 		switch e.id {
 		case idNumber:
 			number = binio.Uint(e.body)

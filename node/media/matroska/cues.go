@@ -66,8 +66,8 @@ func (c *cuedFile) content(id uint64) []byte {
 
 func (c *cuedFile) readCues() bool {
 	const idTime, idPositions, idTrack, idClusterAt = 0xb3, 0xb7, 0xf7, 0xf1
-	for _, point := range elements(c.content(idCues)) {
-		for _, e := range elements(point.body) {
+	for point := range eachElement(c.content(idCues)) {
+		for e := range eachElement(point.body) {
 			if e.id != idPositions || binio.Uint(childOf(e.body, idTrack)) != c.track {
 				continue
 			}

@@ -28,7 +28,7 @@ func EndsWithSubtitles(f io.ReaderAt, i media.Info) bool {
 		if err != nil {
 			continue
 		}
-		for _, e := range elements(cluster[n:]) {
+		for e := range eachElement(cluster[n:]) {
 			if e.id != idTimestamp {
 				continue
 			}

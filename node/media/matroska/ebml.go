@@ -1,9 +1,9 @@
 package matroska
 
 import (
-	"bytes"
-	"errors"
 	"io"
+	"iter"
+	"slices"
 	"strings"
 
 	"malla/node/media/internal/binio"
@@ -23,25 +23,37 @@ func readHeader(r io.ReaderAt, pos int64) (id uint64, size, head int64, err erro
 	if n < 2 {
 		return 0, 0, 0, err
 	}
+	id, size, head = parseHeader(b[:n])
+	if head == 0 {
+		return 0, 0, 0, io.ErrUnexpectedEOF
+	}
+	return id, size, head, nil
+}
+
+// parseHeader is like [readHeader] for the start of b. head is zero if that is truncated or invalid.
+func parseHeader(b []byte) (id uint64, size, head int64) {
+	if len(b) == 0 {
+		return 0, 0, 0
+	}
 	idLen := 1
 	for mask := byte(0x80); mask != 0 && b[0]&mask == 0; mask >>= 1 {
 		idLen++
 	}
-	if idLen > 4 || n < idLen+1 {
-		return 0, 0, 0, io.ErrUnexpectedEOF
+	if idLen > 4 || len(b) < idLen+1 {
+		return 0, 0, 0
 	}
 	for _, c := range b[:idLen] {
 		id = id<<8 | uint64(c)
 	}
-	length, sizeLen := readSize(b[idLen:n])
+	length, sizeLen := readSize(b[idLen:])
 	if sizeLen == 0 {
-		return 0, 0, 0, io.ErrUnexpectedEOF
+		return 0, 0, 0
 	}
 	size = int64(length)
 	if length >= 1<<(7*sizeLen)-1 {
 		size = -1
 	}
-	return id, size, int64(idLen + sizeLen), nil
+	return id, size, int64(idLen + sizeLen)
 }
 
 // readSize reads a variable-length size and returns it with the number of bytes read, which is zero
@@ -64,23 +76,26 @@ func readSize(b []byte) (size uint64, n int) {
 	return size, n
 }
 
-// elements returns the EBML elements in b, up to the first truncated one.
-func elements(b []byte) []element {
-	var all []element
-	for len(b) > 0 {
-		id, size, n, err := readHeader(bytes.NewReader(b), 0)
-		if err != nil && !errors.Is(err, io.EOF) || n == 0 || size < 0 || size > int64(len(b))-n {
-			break
+// eachElement iterates over the EBML elements in b, up to the first truncated one.
+func eachElement(b []byte) iter.Seq[element] {
+	return func(yield func(element) bool) {
+		for left := b; ; {
+			id, size, n := parseHeader(left)
+			whole := n > 0 && size >= 0 && size <= int64(len(left))-n
+			if !whole || !yield(element{id, left[n : n+size]}) {
+				return
+			}
+			left = left[n+size:]
 		}
-		all = append(all, element{id, b[n : n+size]})
-		b = b[n+size:]
 	}
-	return all
 }
+
+// elements lists [eachElement]. The list can take 16 times the memory of b.
+func elements(b []byte) []element { return slices.Collect(eachElement(b)) }
 
 // childOf returns the content of the first element in b with that ID, or nil.
 func childOf(b []byte, id uint64) []byte {
-	for _, e := range elements(b) {
+	for e := range eachElement(b) {
 		if e.id == id {
 			return e.body
 		}
@@ -96,7 +111,7 @@ func textOf(b []byte, id uint64) string { return strings.TrimRight(string(childO
 
 // childrenOf returns the elements in b with an ID.
 func childrenOf(b []byte, id uint64) (some []element) {
-	for _, e := range elements(b) {
+	for e := range eachElement(b) {
 		if e.id == id {
 			some = append(some, e)
 		}

@@ -2,8 +2,6 @@ package matroska
 
 import (
 	"bytes"
-	"cmp"
-	"encoding/binary"
 
 	"malla/node/media"
 	"malla/node/media/internal/binio"
@@ -28,27 +26,16 @@ func LastFrame(r *binio.Reader, stream int) (last media.Period) {
 		return last
 	}
 
-	cluster, track, tick := childOf(tail[at:], idCluster), binio.Uint(childOf(entries[stream], idNumber)), tickOf(r)
-	for _, group := range elements(cluster) {
+	cluster, track := childOf(tail[at:], idCluster), numberOf(entries[stream], idNumber)
+	start, tick := float64(numberOf(cluster, idTimestamp)), tickNanos(readPart(r, idInfo))/1e9
+	for group := range eachElement(cluster) {
 		if group.id != idGroup {
 			continue
 		}
-		block := childOf(group.body, idBlock)
-		if number, n := readSize(block); number == track && n > 0 && len(block) >= n+2 {
-			from := float64(binio.Uint(childOf(cluster, idTimestamp))) + float64(int16(binary.BigEndian.Uint16(block[n:])))
-			last = media.Period{From: from * tick, To: (from + float64(binio.Uint(childOf(group.body, idBlockDuration)))) * tick}
+		if b, ok := parseBlock(childOf(group.body, idBlock)); ok && b.track == track {
+			from := start + float64(b.ticks())
+			last = media.Period{From: from * tick, To: (from + float64(numberOf(group.body, idBlockDuration))) * tick}
 		}
 	}
 	return last
-}
-
-// tickOf returns the unit of a file's timestamps, in seconds.
-func tickOf(r *binio.Reader) float64 {
-	nanos := uint64(0)
-	eachPart(r, func(p segmentPart) {
-		if p.id == idInfo {
-			nanos = binio.Uint(childOf(r.ReadUpTo(p.at, int(min(p.to-p.at, 1<<16))), idScale))
-		}
-	})
-	return float64(cmp.Or(nanos, 1e6)) / 1e9
 }

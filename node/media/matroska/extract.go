@@ -111,7 +111,7 @@ func arePlain(parts []segmentPart, first, size int64) bool {
 // findVideos notes the numbers that only video tracks have.
 func (x *extractor) findVideos(tracks []byte) {
 	var others []uint64
-	for _, entry := range elements(tracks) {
+	for entry := range eachElement(tracks) {
 		if number := binio.Uint(childOf(entry.body, idNumber)); trackTypes[binio.Uint(childOf(entry.body, idType))] == "video" {
 			x.videos[number] = false
 		} else {

@@ -30,8 +30,11 @@ var flagElements = []struct {
 // find other files by the first.
 var linkElements = []uint64{0x73a4, 0x3cb923, 0x3eb923, 0x4444}
 
-// maxCarried is the size in bytes of the largest chapters or tags that are read. Larger ones are left to FFmpeg.
-const maxCarried = 4 << 20
+// Limits of the chapters and of the tags that are read. Larger ones are left to FFmpeg.
+const (
+	maxCarried         = 4 << 20 // bytes
+	maxCarriedElements = 200_000
+)
 
 // readPart returns the content of the first child of the segment with an ID, or nil if it is missing or too large.
 func readPart(r *binio.Reader, id uint64) (body []byte) {
@@ -48,59 +51,78 @@ func readPart(r *binio.Reader, id uint64) (body []byte) {
 // ReadHeader reads the headers of the tracks, the chapters and the tags. Its Matroska is nil if they cannot all be read.
 func ReadHeader(r *binio.Reader) (h media.Header) {
 	entries := trackEntries(r)
-	if len(entries) == 0 || len(entries) > media.MaxStreams {
+	if len(entries) == 0 {
 		return h
 	}
-	tags, chapters, complete := readTagsAndChapters(r)
+	atmos := atmosTracks(r, entries)
 	for _, entry := range entries {
-		t := readTrack(r, entry)
-		if complete {
-			t.Tags = tagsOfTrack(tags, numberOf(entry, idTrackUID))
-		}
+		t := readTrack(entry)
+		t.Atmos = atmos[numberOf(entry, idNumber)]
 		h.Tracks = append(h.Tracks, t)
 	}
-	if !complete {
+
+	chapters, hasChapters := readCarried(r, idChapters)
+	fileTags, trackTags := readLastingTags(r, entries)
+	if !hasChapters || fileTags == nil {
 		return h
 	}
-
-	info := slices.DeleteFunc(elements(readPart(r, idInfo)), func(e element) bool { return e.id != idTitle && !slices.Contains(linkElements, e.id) })
-	h.Matroska = &media.MatroskaHeader{Info: parent(idInfo, info...).body, Tags: tagsOfFile(tags), Chapters: chapters, Files: attachedFiles(r)}
+	for i, tags := range trackTags {
+		h.Tracks[i].Tags = tags
+	}
+	h.Matroska = &media.MatroskaHeader{Info: carriedInfo(r), Tags: fileTags, Files: attachedFiles(r)}
+	if len(chapters) > 0 {
+		h.Matroska.Chapters = parent(idChapters, childrenOf(chapters[0], idEdition)...).body
+	}
 	return h
 }
 
-// readTagsAndChapters returns the Tag elements and the editions. complete is false if some are damaged or too large.
-func readTagsAndChapters(r *binio.Reader) (tags []element, chapters []byte, complete bool) {
-	left, complete := int64(maxCarried), true
+// carriedInfo returns [media.MatroskaHeader].Info.
+func carriedInfo(r *binio.Reader) []byte {
+	const most = 64
+	var kept []element
+	for e := range eachElement(readPart(r, idInfo)) {
+		carried := e.id == idTitle || slices.Contains(linkElements, e.id)
+		if carried && len(kept) < most {
+			kept = append(kept, e)
+		}
+	}
+	return parent(idInfo, kept...).body
+}
+
+// readCarried returns the contents of all Tags or all Chapters elements. ok is false if one is damaged, or they are too large.
+func readCarried(r *binio.Reader, id uint64) (bodies [][]byte, ok bool) {
+	bytesLeft, elementsLeft, ok := int64(maxCarried), maxCarriedElements, true
 	eachPart(r, func(p segmentPart) {
-		if p.id != idTags && p.id != idChapters || !complete {
+		if p.id != id || !ok {
 			return
 		}
-		left -= p.to - p.at
-		if left < 0 {
-			complete = false
+		bytesLeft -= p.to - p.at
+		if bytesLeft < 0 || p.to > r.Size {
+			ok = false
 			return
 		}
 		body := r.Read(p.at, int(p.to-p.at))
-		complete = p.to <= r.Size && isWellFormed(body, 0)
-		if p.id == idTags {
-			tags = append(tags, childrenOf(body, idTag)...)
-		} else if chapters == nil {
-			chapters = parent(idChapters, childrenOf(body, idEdition)...).body
-		}
+		bodies, ok = append(bodies, body), isWellFormed(body, 0, &elementsLeft)
 	})
-	return tags, chapters, complete && r.Err == nil
+	if !ok || r.Err != nil {
+		return nil, false
+	}
+	return bodies, true
 }
 
-// isWellFormed reports whether tags or chapters consist of whole elements, which are not nested too deeply.
-func isWellFormed(body []byte, depth int) bool {
+// isWellFormed reports whether tags or chapters consist of whole elements, which are not nested too deeply. It counts
+// them off left, which must suffice.
+func isWellFormed(body []byte, depth int, left *int) bool {
 	const deepest = 12
 	for len(body) > 0 {
-		id, size, head, _ := readHeader(bytes.NewReader(body), 0)
-		if head == 0 || size < 0 || size > int64(len(body))-head || depth > deepest {
+		id, size, head := parseHeader(body)
+		whole := head > 0 && size >= 0 && size <= int64(len(body))-head
+		*left--
+		if !whole || depth > deepest || *left < 0 {
 			return false
 		}
 		isMaster := slices.Contains([]uint64{idTag, idTargets, idSimpleTag, idEdition, idChapter, idChapterDisplay}, id)
-		if isMaster && !isWellFormed(body[head:head+size], depth+1) {
+		if isMaster && !isWellFormed(body[head:head+size], depth+1, left) {
 			return false
 		}
 		body = body[head+size:]
@@ -108,7 +130,7 @@ func isWellFormed(body []byte, depth int) bool {
 	return true
 }
 
-func readTrack(r *binio.Reader, entry []byte) media.TrackHeader {
+func readTrack(entry []byte) media.TrackHeader {
 	t := media.TrackHeader{Type: trackTypes[numberOf(entry, idType)], Language: textOf(entry, idFullLanguage), Name: new(textOf(entry, idTrackName))}
 	if old := textOf(entry, idLanguage); t.Language == "" && strings.Contains(old, "-") { // FFmpeg writes any text there
 		t.Language = old
@@ -121,13 +143,24 @@ func readTrack(r *binio.Reader, entry []byte) media.TrackHeader {
 	if isOff(entry, idEnabled) {
 		t.Flags |= media.DisabledTrack
 	}
-
-	if textOf(entry, idCodec) == "A_EAC3" {
-		first, _, _ := firstBlock(r, numberOf(entry, idNumber))
-		frame := bytes.Index(first.body, []byte{0x0b, 0x77}) // after the sizes of laced frames
-		t.Atmos = frame >= 0 && mpegaudio.AtmosComplexity(first.body[frame:]) > 0
-	}
 	return t
+}
+
+// atmosTracks returns the numbers of the tracks that are E-AC-3 with objects.
+func atmosTracks(r *binio.Reader, entries [][]byte) map[uint64]bool {
+	var tracks []uint64
+	for _, entry := range entries {
+		if textOf(entry, idCodec) == "A_EAC3" {
+			tracks = append(tracks, numberOf(entry, idNumber))
+		}
+	}
+
+	atmos := map[uint64]bool{}
+	for track, first := range firstBlocks(r, tracks...) {
+		frame := bytes.Index(first.body, []byte{0x0b, 0x77}) // after the sizes of laced frames
+		atmos[track] = frame >= 0 && mpegaudio.AtmosComplexity(first.body[frame:]) > 0
+	}
+	return atmos
 }
 
 // isOff reports whether a flag that is on by default is stated to be off.

@@ -170,8 +170,9 @@ func (x head) videoDelay(h media.Header, r *binio.Reader) float64 {
 		return 0
 	}
 
-	_, ticks, ok := firstBlock(r, numberOf(entry, idNumber))
-	delay := float64(ticks)*tickNanos(x.parts[idInfo])/1e9 - *h.VideoStart
+	track := numberOf(entry, idNumber)
+	first, ok := firstBlocks(r, track)[track]
+	delay := float64(first.ticks)*tickNanos(x.parts[idInfo])/1e9 - *h.VideoStart
 	if !ok || math.Abs(delay) > longestPriming {
 		return 0
 	}

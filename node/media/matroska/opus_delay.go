@@ -33,7 +33,7 @@ func AddOpusDelay(f binio.EditableFile, r *binio.Reader) error {
 	}
 
 	for c := range clusters(r, FirstCluster(r)) {
-		for _, b := range c.blocks() {
+		for b := range c.blocks {
 			binary.BigEndian.PutUint16(b.body, uint16(min(b.ticks()+delays[b.track], math.MaxInt16)))
 		}
 		updateChecksum(c.body)

@@ -26,6 +26,7 @@ func eachPart(r *binio.Reader, each func(segmentPart)) (first int64, ok bool) {
 	begin := pos + n
 	seen := map[int64]bool{}
 	var named []int64
+	left := int64(1 << 20) // bytes of all seek heads together
 	part := func(pos int64) (next int64) {
 		id, size, n, err := readHeader(r, pos)
 		if err != nil || id == idCluster || size < 0 || seen[pos] || len(seen) > media.MaxSpans {
@@ -33,7 +34,9 @@ func eachPart(r *binio.Reader, each func(segmentPart)) (first int64, ok bool) {
 		}
 		seen[pos] = true
 		if id == idSeekHead && len(named) < media.MaxSpans {
-			named = append(named, seekHead(r.ReadUpTo(pos+n, int(min(size, 1<<20))), begin)...)
+			body := r.ReadUpTo(pos+n, int(min(size, left)))
+			left -= int64(len(body))
+			named = append(named, seekHead(body, begin)...)
 		}
 		each(segmentPart{id, pos, pos + n, pos + n + size})
 		return pos + n + size
@@ -51,8 +54,8 @@ func eachPart(r *binio.Reader, each func(segmentPart)) (first int64, ok bool) {
 // section 5.1.1).
 func seekHead(b []byte, begin int64) []int64 {
 	var all []int64
-	for _, seek := range elements(b) {
-		for _, e := range elements(seek.body) {
+	for seek := range eachElement(b) {
+		for e := range eachElement(seek.body) {
 			if e.id == idSeekPosition && len(e.body) <= 8 {
 				var to uint64
 				for _, c := range e.body {

@@ -30,7 +30,7 @@ func readTagLevels(r *binio.Reader) tagLevels {
 			return
 		}
 		left -= p.to - p.at
-		for _, tag := range elements(r.Read(p.at, int(p.to-p.at))) {
+		for tag := range eachElement(r.Read(p.at, int(p.to-p.at))) {
 			if tag.id == idTag {
 				levels.add(elements(tag.body))
 			}
@@ -47,7 +47,7 @@ func (l tagLevels) add(parts []element) {
 			continue
 		}
 		track := false
-		for _, target := range elements(p.body) {
+		for target := range eachElement(p.body) {
 			n := binio.Uint(target.body[:min(len(target.body), 8)])
 			if n == 0 { // zero means unset
 				continue
@@ -70,7 +70,7 @@ func (l tagLevels) add(parts []element) {
 			continue
 		}
 		var name, value string
-		for _, e := range elements(p.body) {
+		for e := range eachElement(p.body) {
 			switch e.id {
 			case idTagName:
 				name = strings.ToLower(strings.TrimRight(string(e.body), "\x00"))

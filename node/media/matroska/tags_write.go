@@ -17,12 +17,35 @@ var muxerTags = []string{"encoder", "duration", "alpha_mode", "stereo_mode"}
 
 // targetsOf returns the UIDs of the tracks, chapters or other things that a Tag element is about.
 func targetsOf(tag element, id uint64) (uids []uint64) {
-	for _, target := range childrenOf(childOf(tag.body, idTargets), id) {
-		if uid := binio.Uint(target.body); uid != 0 { // zero means all
+	for target := range eachElement(childOf(tag.body, idTargets)) {
+		if uid := binio.Uint(target.body); target.id == id && uid != 0 { // zero means all
 			uids = append(uids, uid)
 		}
 	}
 	return uids
+}
+
+// readLastingTags returns the Tag elements of the file and of each track. All are nil if some are damaged or too large.
+func readLastingTags(r *binio.Reader, entries [][]byte) (ofFile []byte, ofTracks [][]byte) {
+	bodies, ok := readCarried(r, idTags)
+	if !ok {
+		return nil, nil
+	}
+	var tags []element
+	for _, body := range bodies {
+		tags = append(tags, childrenOf(body, idTag)...)
+	}
+
+	size := 0 // one tag can be about all tracks, and each gets a copy
+	for _, entry := range entries {
+		own := tagsOfTrack(tags, numberOf(entry, idTrackUID))
+		size += len(own)
+		if size > maxCarried {
+			return nil, nil
+		}
+		ofTracks = append(ofTracks, own)
+	}
+	return tagsOfFile(tags), ofTracks
 }
 
 // tagsOfTrack returns the Tag elements of a track, without those about its encoding. It is never nil.
@@ -66,7 +89,7 @@ func (x head) mergedTags(h media.Header) (body []byte) {
 
 	targets := chapterUIDs(x.parts[idChapters])
 	isGone := func(uid uint64) bool { return !targets[uid] }
-	for _, tag := range elements(m.Tags) {
+	for tag := range eachElement(m.Tags) {
 		uids := slices.Concat(targetsOf(tag, idTargetEdition), targetsOf(tag, idTargetChapter))
 		switch {
 		case slices.ContainsFunc(uids, isGone):
@@ -85,7 +108,7 @@ func (x head) mergedTags(h media.Header) (body []byte) {
 		}
 		uid := numberOf(entries[i].body, idTrackUID)
 		carried[uid] = true
-		for _, tag := range elements(t.Tags) {
+		for tag := range eachElement(t.Tags) {
 			body = appendTag(body, aboutTrack(tag, uid), func(name string) bool { return !replaced(name) || !isGain(name) })
 		}
 	}

@@ -118,7 +118,7 @@ func (w *blockWalk) step(at int64) int64 {
 func (w *blockWalk) addTrack(entry []byte) bool {
 	const number, kind, codec = 0xd7, 0x83, 0x86
 	t := &blockTrack{frame: w.frames[len(w.tracks)]}
-	for _, e := range elements(entry) {
+	for e := range eachElement(entry) {
 		switch e.id {
 		case number:
 			t.number = binio.Uint(e.body)

@@ -24,15 +24,22 @@ const maxTracks = 16 << 20 // bytes
 
 // trackEntries returns the tracks by FFmpeg's stream indexes, or nil if it may count them differently.
 func trackEntries(r *binio.Reader) (all [][]byte) {
+	left := int64(maxTracks)
 	eachPart(r, func(p segmentPart) {
-		if p.id == idTracks && all == nil {
-			for _, e := range elements(r.ReadUpTo(p.at, int(min(p.to-p.at, maxTracks)))) {
-				if e.id == idTrackEntry {
-					all = append(all, e.body)
-				}
+		if p.id != idTracks || all != nil {
+			return
+		}
+		body := r.ReadUpTo(p.at, int(min(p.to-p.at, left)))
+		left -= int64(len(body))
+		for e := range eachElement(body) {
+			if e.id == idTrackEntry && len(all) <= media.MaxStreams {
+				all = append(all, e.body)
 			}
 		}
 	})
+	if len(all) > media.MaxStreams {
+		return nil
+	}
 	if slices.ContainsFunc(all, func(entry []byte) bool { return trackTypes[binio.Uint(childOf(entry, idType))] == "" }) {
 		return nil
 	}

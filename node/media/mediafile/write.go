@@ -41,12 +41,13 @@ func WriteTags(f io.ReaderAt, size int64, c media.Container, tags tagmap.Tags, g
 // ReadHeader reads the header of an MP4 or Matroska file, with its tracks in order. It is zero for other files, and
 // lacks what cannot be read.
 func ReadHeader(f io.ReaderAt, size int64, c media.Container) media.Header {
-	r := binio.NewReader(f, size)
 	switch c {
 	case media.MOV:
+		r := binio.NewBuffered(f, size) // each box is looked up from its track
+		defer r.Release()
 		return mp4.ReadHeader(r)
 	case media.Matroska, media.WebM:
-		return matroska.ReadHeader(r)
+		return matroska.ReadHeader(binio.NewReader(f, size))
 	}
 	return media.Header{}
 }

@@ -31,6 +31,12 @@ const allForced, displayFlagsAt = 0xc0, 8
 // alternateGroups has FFmpeg's usual groups by type. Players choose one track of each.
 var alternateGroups = map[string]uint16{"audio": 1, "subtitle": 3}
 
+// startOf returns as much of a box as a language, a role or a list of tracks can take.
+func startOf(r *binio.Reader, a box) loadedBox {
+	const longest = 4 * media.MaxStreams
+	return r.Read(a.from, int(min(a.to-a.from, longest)))
+}
+
 // typedTracks lists the tracks and their types. That of a chapter track is empty.
 func typedTracks(r *binio.Reader, moov box) (traks []box, types []string) {
 	traks = listTracks(r, moov)
@@ -39,7 +45,7 @@ func typedTracks(r *binio.Reader, moov box) (traks []box, types []string) {
 	}
 	var chapters []uint64
 	for _, trak := range traks {
-		for id := range slices.Chunk(content(r, find(r, trak, "tref", "chap")), 4) {
+		for id := range slices.Chunk(startOf(r, find(r, trak, "tref", "chap")), 4) {
 			chapters = append(chapters, binio.Uint(id))
 		}
 	}
@@ -60,7 +66,7 @@ func ReadHeader(r *binio.Reader) (h media.Header) {
 	traks, types := typedTracks(r, find(r, box{to: r.Size}, "moov"))
 	for i, trak := range traks {
 		t := media.TrackHeader{Type: types[i], Flags: trackFlags(r, trak), Atmos: atmosComplexity(r, trak) > 0}
-		tag := loadedBox(content(r, find(r, trak, "mdia", "elng"))).after(4)
+		tag := startOf(r, find(r, trak, "mdia", "elng")).after(4)
 		t.Language, _, _ = strings.Cut(string(tag), "\x00")
 		h.Tracks = append(h.Tracks, t)
 	}
@@ -79,7 +85,7 @@ func trackFlags(r *binio.Reader, trak box) (flags media.TrackFlags) {
 		if a.kind != "kind" {
 			continue
 		}
-		text := string(loadedBox(content(r, a)).after(4))
+		text := string(startOf(r, a).after(4))
 		for _, role := range roles {
 			if text == roleText(role.name) {
 				flags |= role.flags
