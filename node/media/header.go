@@ -55,10 +55,16 @@ type MatroskaHeader struct {
 	Files []AttachedFile `json:"-"`
 
 	// How they are written.
-	Shift    float64  // seconds that are added to the times of chapters
-	End      float64  // the second at which chapters are then cut off; 0: none
-	Trimmed  bool     // the file has only a part of the film
-	Replaced []string // canonical names of the tags for which FFmpeg has written a new value, or none
+	Shift   float64           // seconds that are added to the times of chapters
+	End     float64           // the second at which chapters are then cut off; 0: none
+	Trimmed bool              // the file has only a part of the film
+	Edits   map[string]string // canonical name of a tag -> the new value that FFmpeg has written; empty if it is removed
+}
+
+// IsEdited reports whether the tag with a canonical name has a new value, or is removed.
+func (m MatroskaHeader) IsEdited(name string) bool {
+	_, edited := m.Edits[name]
+	return edited
 }
 
 // An AttachedFile describes an attachment of a Matroska file.

@@ -19,6 +19,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/matroska"
 	"malla/node/media/mediafile"
 	"malla/node/media/tagmap"
 )
@@ -170,21 +171,27 @@ func (a attempt) matroskaHeader() *media.MatroskaHeader {
 		m.End = a.plan.To - a.plan.From
 	}
 
-	replaced := slices.Sorted(maps.Keys(a.Retag))
-	if a.withoutGains() != nil {
-		replaced = append(replaced, plan.GainTags...)
-	}
-	for _, name := range replaced {
-		m.Replaced = append(m.Replaced, tagmap.Canonical(name))
-		if slices.Contains(seriesTags, tagmap.Canonical(name)) {
-			m.Tags = nil
-		}
+	m.Edits = a.tagEdits()
+	if slices.ContainsFunc(matroska.SeriesTags, m.IsEdited) || m.IsEdited("track") { // Matroska calls that PART_NUMBER too
+		m.Tags = nil
 	}
 	return &m
 }
 
-// seriesTags have other names in Matroska, at several levels. The old ones would win over an edit.
-var seriesTags = []string{"show", "season_number", "episode_sort"}
+// tagEdits returns [media.MatroskaHeader].Edits.
+func (a attempt) tagEdits() map[string]string {
+	edits := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(a.Retag)) {
+		canonical := tagmap.Canonical(name)
+		edits[canonical] = cmp.Or(a.Retag[name], edits[canonical]) // an empty one may be another name of the same tag
+	}
+	if a.withoutGains() != nil {
+		for _, name := range plan.GainTags {
+			edits[tagmap.Canonical(name)] = ""
+		}
+	}
+	return edits
+}
 
 // videoStart returns [media.Header].VideoStart. It is unknown if the first frame is not that of the input.
 func (a attempt) videoStart() *float64 {

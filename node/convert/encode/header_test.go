@@ -2,10 +2,12 @@ package encode
 
 import (
 	"bytes"
+	"encoding/xml"
 	"fmt"
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -178,6 +180,50 @@ func TestHeaderHasEditedTagsBesideTheOthers(t *testing.T) {
 	if want := `New Comedy "" "" 2`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+func TestHeaderHasNoOldValueOfAnEditedTag(t *testing.T) {
+	suite.Slow(t)
+	tag := func(targets string, tags ...string) string {
+		return "<Tag><Targets>" + targets + "</Targets>" + strings.Join(tags, "") + "</Tag>"
+	}
+	level := func(n string) string { return "<TargetTypeValue>" + n + "</TargetTypeValue>" }
+	tags := tag(level("70"), simpleTag("TITLE", "Series", ""), simpleTag("COMMENT", "Stale remark", ""), simpleTag("GENRE", "Stale genre", "")) +
+		tag(level("60"), simpleTag("PART_NUMBER", "2", "")) +
+		tag("<EditionUID>11</EditionUID>", simpleTag("TITLE", "Stale edition", "")) +
+		tag(level("50"), simpleTag("TITLE", "Stale title", ""), simpleTag("TITLE", "Stale translation", "<TagLanguage>spa</TagLanguage>"),
+			simpleTag("GENRE", "Stale too", "<TagLanguage>spa</TagLanguage>"), simpleTag("PART_NUMBER", "7", ""), simpleTag("DATE_RELEASED", "Stale date", ""))
+	in := merged(t, "in.mkv", shortVideo(t), "--global-tags", mediatest.Write(t, "tags.xml", []byte("<Tags>"+tags+"</Tags>")),
+		"--chapters", chapterFile(t, "<EditionUID>11</EditionUID>"+chapterXML("One", 0, 4, "")))
+
+	for edited, want := range map[string]string{"artist": "New Comedy Series 2 7", "episode_sort": "New Comedy Series 2 5"} {
+		t.Run(edited, func(t *testing.T) {
+			suite.LongExcept(t, "artist")
+			r, p := ffmpegtest.Runner(t), taskFor(t, in, "mkv", spec.Options{})
+			p.Retag = map[string]string{"title": "New", "genre": "Comedy", "comment": "", "date": "", edited: "5"}
+			made := resultsOf(t, r, p)[0]
+
+			read := ffmpegtest.Probe(t, r, made.path).Tags
+			got := strings.Join([]string{read["title"], read["genre"], read["show"], read["season_number"], read["episode_sort"]}, " ")
+			if stale := regexp.MustCompile(`Stale [a-z]+`).FindAll(mediatest.Read(t, made.path), -1); got != want || stale != nil {
+				t.Errorf("got %q and the old values %q, want %q and none", got, stale, want)
+			}
+			if codesOf(made.notes) != nil {
+				t.Errorf("got the notes %s, want none", codesOf(made.notes))
+			}
+		})
+	}
+}
+
+func chapterXML(name string, from, to int, more string) string {
+	const form = "<ChapterAtom><ChapterTimeStart>00:00:%02d</ChapterTimeStart><ChapterTimeEnd>00:00:%02d</ChapterTimeEnd>" +
+		"<ChapterDisplay><ChapterString>%s</ChapterString></ChapterDisplay>%s</ChapterAtom>"
+	return fmt.Sprintf(form, from, to, name, more)
+}
+
+func chapterFile(t *testing.T, editions ...string) string {
+	all := "<Chapters>\n<EditionEntry>" + strings.Join(editions, "</EditionEntry><EditionEntry>") + "</EditionEntry></Chapters>"
+	return mediatest.Write(t, "chapters.xml", []byte(xml.Header+all))
 }
 
 // An older node does not pass a header on.

@@ -51,6 +51,7 @@ func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error
 			a.read.edition = matroska.DefaultEdition(m.Chapters, a.Info.StartTime()+a.Info.Duration)
 		}
 	}()
+	a.Retag = a.retagWithReleaseDate()
 	if a.plan.AttachesCameraData() {
 		var ok bool
 		a.read.camera, ok = e.readCameraData(in)

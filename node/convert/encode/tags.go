@@ -3,6 +3,7 @@ package encode
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 
@@ -78,4 +79,15 @@ func (a attempt) tagsInput() []string {
 		return nil
 	}
 	return append(ffmpeg.OwnGuardArgs(tagsOnly, string(tagsOnly)), "-i", "file:"+a.tagsFile())
+}
+
+// retagWithReleaseDate returns a.Retag. An edit of the date of a Matroska film also removes DATE_RELEASED, which is read as its date.
+func (a attempt) retagWithReleaseDate() map[string]string {
+	_, edited := a.Retag["date"]
+	if !edited || a.read.header.Matroska == nil || a.Info.Kind != media.Video {
+		return a.Retag
+	}
+	retag := map[string]string{"date_released": ""}
+	maps.Copy(retag, a.Retag)
+	return retag
 }

@@ -215,7 +215,7 @@ func correctTrack(t media.TrackHeader, entry element) element {
 // not what other files refer to.
 func withInfo(body []byte, m media.MatroskaHeader) []byte {
 	var ids []uint64
-	if !slices.Contains(m.Replaced, "title") {
+	if !m.IsEdited("title") {
 		ids = append(ids, idTitle)
 	}
 	if !m.Trimmed && childOf(m.Info, linkElements[0]) != nil {

@@ -15,6 +15,9 @@ import (
 // muxerTags are written by FFmpeg for each file.
 var muxerTags = []string{"encoder", "duration", "alpha_mode", "stereo_mode"}
 
+// SeriesTags have other names in Matroska, at several levels. The old ones would win over an edit.
+var SeriesTags = []string{"show", "season_number", "episode_sort"}
+
 // targetsOf returns the UIDs of the tracks, chapters or other things that a Tag element is about.
 func targetsOf(tag element, id uint64) (uids []uint64) {
 	for target := range eachElement(childOf(tag.body, idTargets)) {
@@ -64,41 +67,67 @@ func lastingTags(tags []element, selects func(element) bool) []byte {
 	body := []byte{}
 	for _, tag := range tags {
 		if selects(tag) {
-			body = appendTag(body, tag, func(name string) bool { return !tagmap.IsStatistic(name) && !slices.Contains(muxerTags, name) })
+			body = appendTag(body, tag, func(s simpleTag) bool { return !tagmap.IsStatistic(s.name()) && !s.isFromMuxer() })
 		}
 	}
 	return body
 }
 
-// appendTag appends a Tag element with the simple tags whose lower-case names it keeps, if there are any.
-func appendTag(body []byte, tag element, keeps func(name string) bool) []byte {
-	kept := slices.DeleteFunc(elements(tag.body), func(e element) bool {
-		return e.id == idSimpleTag && !keeps(strings.ToLower(textOf(e.body, idTagName)))
-	})
+// A simpleTag is the content of a SimpleTag element.
+type simpleTag []byte
+
+// name returns the name in lower case.
+func (s simpleTag) name() string { return strings.ToLower(textOf(s, idTagName)) }
+
+func (s simpleTag) isEdited(m media.MatroskaHeader) bool {
+	return len(m.Edits) > 0 && m.IsEdited(tagmap.Canonical(s.name()))
+}
+
+func (s simpleTag) isFromMuxer() bool { return slices.Contains(muxerTags, s.name()) }
+
+// appendTag appends a Tag element with the simple tags that it keeps, if there are any.
+func appendTag(body []byte, tag element, keeps func(simpleTag) bool) []byte {
+	kept := slices.DeleteFunc(elements(tag.body), func(e element) bool { return e.id == idSimpleTag && !keeps(e.body) })
 	if !slices.ContainsFunc(kept, func(e element) bool { return e.id == idSimpleTag }) {
 		return body
 	}
 	return append(body, parent(idTag, kept...).encode()...)
 }
 
-// mergedTags returns the content of the Tags element. The chapters of x must be final.
-func (x head) mergedTags(h media.Header) (body []byte) {
-	m := h.Matroska
-	replaced := func(name string) bool { return slices.Contains(m.Replaced, tagmap.Canonical(name)) }
-	all := func(string) bool { return true }
+func anyTag(simpleTag) bool { return true }
 
-	targets := chapterUIDs(x.parts[idChapters])
+// carriedTags returns the input's tags of the file, and of those editions and chapters that the output has. An edited
+// tag is left out at every level and in every language, because programs differ in which one they show.
+func carriedTags(m media.MatroskaHeader, chapters []byte) (body []byte) {
+	targets := chapterUIDs(chapters)
 	isGone := func(uid uint64) bool { return !targets[uid] }
 	for tag := range eachElement(m.Tags) {
-		uids := slices.Concat(targetsOf(tag, idTargetEdition), targetsOf(tag, idTargetChapter))
+		ofChapters := targetsOf(tag, idTargetChapter)
 		switch {
-		case slices.ContainsFunc(uids, isGone):
-		case uids != nil || numberOf(childOf(tag.body, idTargets), idTargetLevel) > albumLevel:
-			body = appendTag(body, tag, all)
+		case slices.ContainsFunc(slices.Concat(targetsOf(tag, idTargetEdition), ofChapters), isGone):
+		case ofChapters != nil:
+			body = appendTag(body, tag, anyTag)
 		default:
-			body = appendTag(body, tag, func(name string) bool { return !replaced(name) })
+			body = appendTag(body, tag, func(s simpleTag) bool { return !s.isEdited(m) })
 		}
 	}
+	return body
+}
+
+// staysInFile reports whether the output keeps a tag that FFmpeg has written for the whole file.
+func (s simpleTag) staysInFile(m media.MatroskaHeader) bool {
+	name := tagmap.Canonical(s.name())
+	if value, edited := m.Edits[name]; edited { // FFmpeg also copies translations of the old value
+		return value != "" && textOf(s, idTagString) == value
+	}
+	namesSeries := m.IsEdited("title") && slices.Contains(SeriesTags, name) // whose own title is left out
+	return m.Tags == nil || s.isFromMuxer() || namesSeries
+}
+
+// mergedTags returns the content of the Tags element. The chapters of x must be final.
+func (x head) mergedTags(h media.Header) []byte {
+	m := *h.Matroska
+	body := carriedTags(m, x.parts[idChapters])
 
 	carried := map[uint64]bool{} // UID of a track -> it has the tags of the input
 	entries, wanted := x.entries(h)
@@ -109,17 +138,19 @@ func (x head) mergedTags(h media.Header) (body []byte) {
 		uid := numberOf(entries[i].body, idTrackUID)
 		carried[uid] = true
 		for tag := range eachElement(t.Tags) {
-			body = appendTag(body, aboutTrack(tag, uid), func(name string) bool { return !replaced(name) || !isGain(name) })
+			body = appendTag(body, aboutTrack(tag, uid), func(s simpleTag) bool { return !isGain(s.name()) || !s.isEdited(m) })
 		}
 	}
 
 	for _, tag := range childrenOf(x.parts[idTags], idTag) {
 		switch tracks := targetsOf(tag, idTargetTrack); {
 		case targetsOf(tag, idTargetChapter) != nil:
-		case targetsOf(tag, idTargetAttachment) != nil, tracks != nil && !carried[tracks[0]], tracks == nil && m.Tags == nil:
-			body = appendTag(body, tag, all)
+		case targetsOf(tag, idTargetAttachment) != nil, tracks != nil && !carried[tracks[0]]:
+			body = appendTag(body, tag, anyTag)
+		case tracks != nil:
+			body = appendTag(body, tag, simpleTag.isFromMuxer)
 		default:
-			body = appendTag(body, tag, func(name string) bool { return slices.Contains(muxerTags, name) || tracks == nil && replaced(name) })
+			body = appendTag(body, tag, func(s simpleTag) bool { return s.staysInFile(m) })
 		}
 	}
 	return body
