@@ -276,6 +276,10 @@ var listedDifferences = map[string]func(filmPair, difference) bool{
 		onlyOne := d.source.Type != "subtitle" || d.now == "" && (c.hasDefault("subtitle") || c.sourceOf(d.source).texts["disabled"] != "")
 		return d.is("group") || !c.out.matroska && (d.is("disabled") || d.is("default") && onlyOne)
 	},
+	"Forced subtitles": func(c filmPair, d difference) bool {
+		becomesDefault := d.source.Type == "subtitle" && d.is("default") && d.now != ""
+		return !c.out.matroska && becomesDefault && c.sourceOf(d.source).texts["forced"] != ""
+	},
 	"Descriptions": func(c filmPair, d difference) bool {
 		describes := func(track facts) bool { return track.texts["visual_impaired"]+track.texts["text_descriptions"] != "" }
 		return !c.keepsAll() && d.is("visual_impaired|text_descriptions") && describes(d.result) && describes(c.sourceOf(d.source))

@@ -96,6 +96,10 @@ func (a attempt) trackHeaders() (all []media.TrackHeader) {
 		all = append(all, t)
 	}
 
+	return append(all, a.subtitleHeaders()...)
+}
+
+func (a attempt) subtitleHeaders() (all []media.TrackHeader) {
 	for _, sub := range a.tracks.Subtitles() {
 		t := a.trackHeader(sub.Stream)
 		if sub.Default && (!t.Flags.Has(media.DisabledTrack) || a.plan.SubtitleTracks != nil) {
@@ -106,7 +110,38 @@ func (a attempt) trackHeaders() (all []media.TrackHeader) {
 		}
 		all = append(all, t)
 	}
+	if a.plan.Format.Container == media.MOV {
+		a.showForced(all)
+	}
 	return all
+}
+
+// showForced makes players of MP4 show the forced ones among the subtitles. Few of them read the role.
+//
+// Apple's players show marked subtitles with audio in their language, and do not list them. So subtitles that go with no
+// audio track get no mark. Other players show the enabled track: a forced one, unless there is a default one.
+func (a attempt) showForced(all []media.TrackHeader) {
+	sounds, main := a.tracks.Sounds(), a.mainSound()
+	var ofMain, ofNone []int
+	for i, sub := range a.tracks.Subtitles() {
+		if !sub.Forced || all[i].Flags.Has(media.DisabledTrack) {
+			continue
+		}
+		goesWith := func(sound media.Stream) bool { return plan.MayShareLanguage(sub.Stream, sound) }
+		if !slices.ContainsFunc(sounds, goesWith) {
+			ofNone = append(ofNone, i)
+			continue
+		}
+		all[i].Flags |= media.ForcedSamples
+		if goesWith(sounds[main]) {
+			ofMain = append(ofMain, i)
+		}
+	}
+
+	hasDefault := slices.ContainsFunc(all, func(t media.TrackHeader) bool { return t.Flags.Has(media.DefaultTrack) })
+	if shown := slices.Concat(ofMain, ofNone); !hasDefault && len(shown) > 0 {
+		all[shown[0]].Flags |= media.DefaultTrack
+	}
 }
 
 // mainSound returns the position of the audio track that plays at first. It is not one that the input disables, if there is another.

@@ -69,6 +69,41 @@ func TestHeaderKeepsRegionsAndEnablesOneTrack(t *testing.T) {
 	}
 }
 
+func TestHeaderOfMP4ShowsForcedSubtitles(t *testing.T) {
+	suite.Slow(t)
+	subtitle := func(language, forced, isDefault string) []string {
+		return []string{"--language", "0:" + language, "--forced-display-flag", "0:" + forced, "--default-track-flag", "0:" + isDefault, beepText(t)}
+	}
+	film := []string{shortVideo(t), "--language", "0:en", beepFile(t, "ac3"), "--language", "0:de", beepFile(t, "ac3")}
+	for _, row := range []struct {
+		name           string
+		subtitles      []string
+		option         string
+		enabled, flags string
+	}{
+		{"those of the audio", slices.Concat(subtitle("en", "0", "0"), subtitle("de", "1", "0"), subtitle("en", "1", "0")), "", ",,yes", "00c0c0"},
+		{"not those of other audio", subtitle("de", "1", "0"), "", "", "c0"},
+		{"not beside default ones", slices.Concat(subtitle("en", "1", "0"), subtitle("en", "0", "1")), "", ",yes", "c000"},
+		{"a translation stays in the menu", subtitle("fr", "1", "0"), "", "yes", "00"},
+		{"forced by an option", subtitle("en", "0", "0"), "1:forced", "yes", "c0"},
+		{"not forced by an option", subtitle("en", "1", "0"), "1:forced=no", "", "00"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "those of the audio")
+			in := merged(t, "in.mkv", slices.Concat(film, row.subtitles)...)
+			for _, made := range resultsOf(t, ffmpegtest.Runner(t), taskFor(t, in, "mp4", spec.Options{Subtitle: row.option})) {
+				flags := ""
+				for _, entry := range bytes.Split(mediatest.Read(t, made.path), []byte("tx3g"))[1:] {
+					flags += fmt.Sprintf("%02x", entry[8])
+				}
+				if got := trackFacts(describeHeaders(t, made.path), "subtitle", "default"); got != row.enabled || flags != row.flags {
+					t.Errorf("got the enabled tracks %q and the display flags %s, want %q and %s", got, flags, row.enabled, row.flags)
+				}
+			}
+		})
+	}
+}
+
 func TestHeaderHasTheRegionOfASubtitleFile(t *testing.T) {
 	suite.Slow(t)
 	for format, want := range map[string]string{"mkv": "pt-BR", "mp4": "pt-BR", "webm": "pt region_missing subtitle"} {

@@ -15,12 +15,11 @@ func burnedTrack(p Plan) (media.Stream, bool) {
 		return media.Stream{}, false
 	}
 	sound, _ := p.MainAudio()
-	spoken, _ := spec.BaseLanguage(sound.Language)
 	var best media.Stream
 	for i, track := range subtitleTracks(p.Input) {
 		switch {
 		case p.BurnSubtitles == strconv.Itoa(i+1), p.BurnSubtitles == spec.BurnFile && track.IsFile(),
-			p.BurnSubtitles == spec.BurnForced && track.Forced && (spoken == spec.UnknownLanguage || spec.InLanguages(track, spoken+","+spec.UnknownLanguage)):
+			p.BurnSubtitles == spec.BurnForced && track.Forced && MayShareLanguage(track, sound):
 			return track, true
 		case !spec.InLanguages(track, p.BurnSubtitles):
 		case best.Type == "", !track.Forced && (best.Forced || best.HearingImpaired && !track.HearingImpaired || track.IsFile() && !best.IsFile()):
@@ -28,6 +27,12 @@ func burnedTrack(p Plan) (media.Stream, bool) {
 		}
 	}
 	return best, best.Type != ""
+}
+
+// MayShareLanguage reports whether subtitles are in the language of an audio track, or one of the two has none.
+func MayShareLanguage(subtitles, sound media.Stream) bool {
+	spoken, _ := spec.BaseLanguage(sound.Language)
+	return spoken == spec.UnknownLanguage || spec.InLanguages(subtitles, spoken+","+spec.UnknownLanguage)
 }
 
 // checkBurn rejects a request for subtitles that the file lacks. Most films need no forced ones.
