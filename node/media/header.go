@@ -1,5 +1,7 @@
 package media
 
+import "golang.org/x/text/language"
+
 // A Header is what a container says about a film, where FFmpeg does not keep that, or only in some versions. malla reads
 // it from the input of a conversion, and writes it into the output.
 //
@@ -26,6 +28,10 @@ type TrackHeader struct {
 	Name *string
 	Tags []byte // Tag elements
 }
+
+// SameLanguage reports whether two codes are spellings of one language, as de and ger are. Mandarin (cmn) says more than
+// Chinese (chi), and is not the same.
+func SameLanguage(a, b string) bool { return language.Make(a).String() == language.Make(b).String() }
 
 // TrackFlags say what a track is for (RFC 9559, section 18).
 type TrackFlags uint

@@ -184,12 +184,11 @@ func fullLanguage(full, short string) string {
 		return ""
 	}
 	code, rest, regional := strings.Cut(tag.String(), "-")
-	base, _ := spec.BaseLanguage(code)
-	shortBase, _ := spec.BaseLanguage(short)
 	switch {
-	case !regional && base == shortBase:
+	case !regional && media.SameLanguage(code, short):
 		return ""
 	case regional && full == short && len(code) == 3: // Matroska's old form, as in ger-at
+		base, _ := spec.BaseLanguage(code)
 		return base + "-" + rest
 	}
 	return tag.String()

@@ -69,6 +69,17 @@ func TestHeaderKeepsRegionsAndEnablesOneTrack(t *testing.T) {
 	}
 }
 
+func TestHeaderHasLanguagesThatTheShortCodeDoesNotName(t *testing.T) {
+	for _, row := range []struct{ full, short, want string }{
+		{"cmn", "chi", "cmn"}, {"yue", "chi", "yue"}, {"arb", "ara", "arb"}, {"nb", "nor", "nb"}, {"es-419", "spa", "es-419"},
+		{"ger-at", "ger-at", "de-AT"}, {"zh", "chi", ""}, {"de", "ger", ""}, {"he", "heb", ""}, {"tl", "tgl", ""}, {"und", "", ""},
+	} {
+		if got := fullLanguage(row.full, row.short); got != row.want {
+			t.Errorf("%s beside %s: got %q, want %q", row.full, row.short, got, row.want)
+		}
+	}
+}
+
 func TestHeaderOfMP4ShowsForcedSubtitles(t *testing.T) {
 	suite.Slow(t)
 	subtitle := func(language, forced, isDefault string) []string {

@@ -1,9 +1,9 @@
 package matroska
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"malla/node/media"
 	"malla/node/media/internal/binio"
@@ -36,7 +36,7 @@ var masters = map[uint64]struct {
 	idInfo:    {"Info", []uint64{idScale, 0x4489, 0x4461, 0x73a4, 0x4d80, 0x5741}}, // duration, date, UID and programs
 	idTracks:  {"Tracks", []uint64{idTrackEntry}},
 	idTrackEntry: {"TrackEntry", []uint64{
-		idNumber, idType, idVideo, 0xe1, 0x73c5, 0x22b59c, // audio format, UID and language
+		idNumber, idType, idVideo, idTrackUID, idLanguage, idFullLanguage, 0xe1, // audio format
 		0x88, 0x55aa, 0x55ab, 0x55ac, 0x55ad, 0x55ae, 0x55af, // flags that are dispositions
 		0x86, 0x63a2, 0x258688, 0xaa, 0x56aa, 0x56bb, // the codec
 		0x9c, 0x6de7, 0x6df8, 0x23e383, 0x234e7a, 0x23314f, 0x6d80, // lacing, caches, durations and compression
@@ -87,9 +87,28 @@ func addExtrasIn(x *demux.Extras, parent uint64, at, end int64) {
 		case id == idVoid || id == idCRC:
 		case !slices.Contains(master.known, id):
 			addExtra(x, master.name, id, from, at)
+		case id == idTrackEntry:
+			addExactLanguage(x, from, at)
+			addExtrasIn(x, id, from, at)
 		case isMaster:
 			addExtrasIn(x, id, from, at)
 		}
+	}
+}
+
+// addExactLanguage adds the language tag of a track, if it says more than the short code that FFmpeg reads.
+func addExactLanguage(x *demux.Extras, from, to int64) {
+	const name, longestCode = "exact language of a track", 3
+	if to-from > maxTracks {
+		x.Unread(name)
+		return
+	}
+	entry := x.File.Read(from, int(to-from))
+	tag, code := textOf(entry, idFullLanguage), cmp.Or(textOf(entry, idLanguage), "eng")
+	isShort := len(tag) <= longestCode && len(code) <= longestCode
+	repeatsCode := isShort && media.SameLanguage(tag, code)
+	if tag != "" && !repeatsCode {
+		x.Value(name, tag)
 	}
 }
 
@@ -104,9 +123,7 @@ func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 		x.Text(name, from, to)
 	case slices.Contains(enabledFlags, id) && binio.Uint(start) == 0:
 		x.Unread("disabled " + parent)
-	case slices.Contains(enabledFlags, id), id == idFullLanguage && !strings.Contains(string(start), "-"):
-	case id == idFullLanguage:
-		x.Bytes("regional language of a track", from, to)
+	case slices.Contains(enabledFlags, id):
 	default:
 		x.Bytes(name, from, to)
 	}

@@ -27,7 +27,15 @@ var filesWithExtras = []struct {
 	{media.AVI, "RIFF....AVI JUNK\x0a\x00\x00\x00VirtualDubJUNK\x04\x00\x00\x00PENT", "JUNK"},
 	{media.MOV, mp4Box("moov", mp4Box("trak", editAt("\x01\x00")+editAt("\x00\x80"))), "playback speed"},
 	{media.MOV, strings.NewReplacer("vide", "sbtl", "avc1"+strings.Repeat("\x00", 9), "tx3g12345678\xc0").Replace(videoWith("")), "forced subtitles"},
+	{media.Matroska, trackIn("cmn", "chi"), "exact language of a track"},
+	{media.Matroska, trackIn("es-419", "spa"), "exact language of a track"},
+	{media.Matroska, trackIn("zh", "chi") + "x", "Segment/trailer"},
 	{media.FLV, "FLV", "flv"},
+}
+
+// trackIn returns a Matroska file whose track has a language tag and a short code.
+func trackIn(tag, code string) string {
+	return "\x18\x53\x80\x67\xff" + ebml("\x16\x54\xae\x6b", ebml("\xae", ebml("\x22\xb5\x9d", tag), ebml("\x22\xb5\x9c", code)))
 }
 
 func mp4Box(kind, content string) string {

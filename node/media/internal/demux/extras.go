@@ -29,6 +29,15 @@ func (x *Extras) Unread(name string) { x.add(media.Extra{Name: name}) }
 // Flag adds an extra that is the same in every file that has it.
 func (x *Extras) Flag(name string) { x.add(media.Extra{Name: name, Data: "set"}) }
 
+// Value adds an extra that has been read already.
+func (x *Extras) Value(name, data string) {
+	if len(data) > media.MaxExtraBytes {
+		x.Unread(name)
+		return
+	}
+	x.add(media.Extra{Name: name, Data: data})
+}
+
 // Bytes adds the bytes between two offsets, unless they are all zero.
 func (x *Extras) Bytes(name string, from, to int64) {
 	if data, ok := x.read(name, from, to); ok {
