@@ -103,7 +103,7 @@ var (
 var (
 	TrackNameMissing      = loss("track_name_missing", "{track} lost its name.")
 	LanguageMissing       = loss("language_missing", "{track} lost its language tag.")
-	RegionMissing         = loss("region_missing", "{track} lost the region or script of its language ({language}). MKV and MP4 keep it.")
+	RegionMissing         = loss("region_missing", "{track} lost its exact language ({language}). MKV and MP4 keep it.")
 	CommentaryFlagMissing = loss("commentary_flag_missing", "{track} is no longer marked as a commentary.")
 	OriginalFlagMissing   = loss("original_flag_missing", "{track} is no longer marked as being in the original language.")
 	VisualFlagMissing     = loss("visual_flag_missing", "{track} is no longer marked as being for the visually impaired.")

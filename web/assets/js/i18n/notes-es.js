@@ -75,7 +75,7 @@ export const notes = {
   hearing_flag_missing: '{track} ya no está marcada para personas con dificultades auditivas.',
   track_name_missing: '{track} perdió su nombre.',
   language_missing: '{track} perdió su etiqueta de idioma.',
-  region_missing: '{track} perdió la región o la escritura de su idioma ({language}). MKV y MP4 la conservan.',
+  region_missing: '{track} perdió su idioma exacto ({language}). MKV y MP4 lo conservan.',
   commentary_flag_missing: '{track} ya no está marcada como comentario.',
   original_flag_missing: '{track} ya no está marcada como idioma original.',
   visual_flag_missing: '{track} ya no está marcada para personas con discapacidad visual.',
