@@ -58,6 +58,8 @@ type MatroskaHeader struct {
 	Tags     []byte // Tag elements of the file and its chapters; nil: the file keeps FFmpeg's
 	Chapters []byte // EditionEntry elements
 
+	ChaptersUnread bool // they are damaged or too large, so the file keeps FFmpeg's
+
 	Files []AttachedFile `json:"-"`
 
 	// How they are written.
@@ -131,6 +133,7 @@ type Edition struct {
 	Others     int  // further editions
 	Unlisted   bool // it also has hidden or nested chapters
 	Translated bool // a chapter has further names, in other languages
+	Ordered    bool // players follow its chapters
 	Reordered  bool // it makes players skip or repeat parts, or play other files
 }
 

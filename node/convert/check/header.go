@@ -1,10 +1,12 @@
 package check
 
 import (
+	"cmp"
 	"strings"
 
 	"malla/node/convert/note"
 	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // flagNotes has the notes for flags that a track has lost. [plan.Plan.StreamNotes] has those of ordinary subtitles.
@@ -20,8 +22,8 @@ var flagNotes = []struct {
 	{"video audio subtitle", media.OriginalTrack, note.OriginalFlagMissing},
 }
 
-// HeaderNotes returns notes about the flags and languages that an output should have, and does not. got has no tracks
-// if its format has no such header.
+// HeaderNotes returns notes about the flags, languages, chapters and tags that an output should have, and does not. got has
+// no tracks if its format has no such header.
 func HeaderNotes(want, got media.Header) (notes []note.Note) {
 	for _, kind := range []string{"video", "audio", "subtitle"} {
 		in, out := want.TracksOf(kind), got.TracksOf(kind)
@@ -43,6 +45,23 @@ func HeaderNotes(want, got media.Header) (notes []note.Note) {
 				}
 			}
 		}
+	}
+	if want.Matroska != nil {
+		notes = append(notes, matroskaNotes(*want.Matroska, *cmp.Or(got.Matroska, &media.MatroskaHeader{}))...)
+	}
+	return notes
+}
+
+func matroskaNotes(want, got media.MatroskaHeader) (notes []note.Note) {
+	lost := matroska.HeaderLosses(want, got)
+	if lost.Chapters {
+		notes = append(notes, note.ChaptersSimplified.With())
+	}
+	if lost.Links {
+		notes = append(notes, note.LinkedChaptersMissing.With())
+	}
+	if lost.Tags {
+		notes = append(notes, note.TagsSimplified.With())
 	}
 	return notes
 }

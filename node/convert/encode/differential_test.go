@@ -226,10 +226,13 @@ func (d difference) backs(n note.Note) bool {
 
 func (c filmPair) isNoted(d difference) bool { return slices.ContainsFunc(c.notes, d.backs) }
 
+// unexpected matches the codes of notes that no intact film should get.
+var unexpected = regexp.MustCompile(`_(failed|simplified)$`)
+
 func (c filmPair) untrueNotes(found []difference) (all []string) {
 	for _, n := range c.notes {
 		backed := slices.ContainsFunc(found, func(d difference) bool { return d.backs(n) })
-		if noteFacts[n.Code] != "" && !backed || note.IsFlaw(n.Code) || strings.HasSuffix(n.Code, "_failed") {
+		if noteFacts[n.Code] != "" && !backed || note.IsFlaw(n.Code) || unexpected.MatchString(n.Code) {
 			all = append(all, fmt.Sprintf("nothing explains the note %q", n.Text))
 		}
 	}

@@ -54,7 +54,7 @@ func (e *Encoder) completeHeader(ctx context.Context, a attempt, report *Report)
 	if err := FixHeader(e.runner, report.header, a.Output, into, &report.Result); err != nil || a.sample {
 		return err
 	}
-	report.Notes = note.Add(report.Notes, slices.Concat(a.editionNotes(), a.objectNotes())...)
+	report.Notes = note.Add(report.Notes, slices.Concat(a.unreadNotes(), a.editionNotes(), a.objectNotes())...)
 	if a.skipVideo || report.header.Tracks == nil {
 		return nil
 	}
@@ -234,6 +234,21 @@ func (a attempt) videoStart() *float64 {
 		return nil
 	}
 	return new(film.Start - a.Info.StartTime())
+}
+
+// unreadNotes says which parts of a Matroska file were left to FFmpeg, because they are damaged or too large.
+func (a attempt) unreadNotes() (notes []note.Note) {
+	m := a.read.header.Matroska
+	if m == nil {
+		return nil
+	}
+	if m.ChaptersUnread && a.plan.Format.Caps.Chapters {
+		notes = append(notes, note.ChaptersSimplified.With())
+	}
+	if m.Tags == nil && a.plan.Format.Container == media.Matroska {
+		notes = append(notes, note.TagsSimplified.With())
+	}
+	return notes
 }
 
 // editionNotes says what the output lacks of the chapters of a Matroska file.

@@ -228,6 +228,16 @@ func TestHeaderHasEditedTagsBesideTheOthers(t *testing.T) {
 	}
 }
 
+func TestHeaderKeepsTheTitleWhenTheEpisodeIsEdited(t *testing.T) {
+	suite.Slow(t)
+	tags := mediatest.Write(t, "tags.xml", []byte("<Tags><Tag>"+simpleTag("TITLE", "Pilot", "")+"</Tag></Tags>"))
+	r, p := ffmpegtest.Runner(t), taskFor(t, merged(t, "in.mkv", shortVideo(t), "--global-tags", tags), "mkv", spec.Options{})
+	p.Retag = map[string]string{"episode_sort": "5"}
+	if got := ffmpegtest.Probe(t, r, resultsOf(t, r, p)[0].path).Tags["title"]; got != "Pilot" {
+		t.Errorf("got the title %q, want Pilot", got)
+	}
+}
+
 func TestHeaderHasNoOldValueOfAnEditedTag(t *testing.T) {
 	suite.Slow(t)
 	tag := func(targets string, tags ...string) string {
@@ -256,6 +266,47 @@ func TestHeaderHasNoOldValueOfAnEditedTag(t *testing.T) {
 			}
 			if codesOf(made.notes) != nil {
 				t.Errorf("got the notes %s, want none", codesOf(made.notes))
+			}
+		})
+	}
+}
+
+func TestHeaderKeepsEditionsOrSaysSo(t *testing.T) {
+	suite.Slow(t)
+	const isDefault, ordered = "<EditionFlagDefault>1</EditionFlagDefault>", "<EditionFlagOrdered>1</EditionFlagOrdered>"
+	link := `<ChapterSegmentUID format="hex">00112233445566778899aabbccddeeff</ChapterSegmentUID>`
+	two := []string{chapterXML("A", 0, 1, "") + chapterXML("B", 1, 2, "") + chapterXML("C", 2, 4, ""), isDefault + chapterXML("All", 0, 4, "")}
+	linked := []string{ordered + chapterXML("Start", 0, 1, "") + chapterXML("Opening", 0, 9, link) + chapterXML("Rest", 1, 4, "")}
+	cutInTags := func(film []byte) []byte { return film[:len(film)-20] }
+	deep := ""
+	for range 13 {
+		deep = chapterXML("Deep", 0, 4, deep)
+	}
+
+	for _, row := range []struct {
+		name     string
+		editions []string
+		damage   func([]byte) []byte
+		format   string
+		to       float64
+		want     string // the number of editions, and the notes
+	}{
+		{"tags are cut off", two, cutInTags, "mkv", 0, "2 [tags_simplified]"},
+		{"chapters cannot be read", []string{deep, two[1]}, nil, "mkv", 0, "1 [chapters_simplified]"},
+		{"a link", linked, nil, "mkv", 0, "1 []"},
+		{"a link in a trim", linked, nil, "mkv", 3, "1 [linked_chapters_missing]"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "tags are cut off")
+			in, o := merged(t, "in.mkv", shortVideo(t), "--chapters", chapterFile(t, row.editions...)), spec.Options{To: row.to, Preset: "ultrafast"}
+			if row.damage != nil {
+				in, o = mediatest.Write(t, "damaged.mkv", row.damage(mediatest.Read(t, in))), spec.Options{} // a copy is not split
+			}
+			for _, made := range resultsOf(t, ffmpegtest.Runner(t), taskFor(t, in, row.format, o)) {
+				editions := strings.Count(describeHeaders(t, made.path).texts["editions"], "EditionEntry")
+				if got := fmt.Sprint(editions, codesOf(made.notes)); got != row.want {
+					t.Errorf("%s: got %s, want %s", filepath.Base(made.path), got, row.want)
+				}
 			}
 		})
 	}

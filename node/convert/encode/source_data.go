@@ -48,6 +48,7 @@ func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error
 		}
 		a.read.header = mediafile.ReadHeader(in, in.Size, a.Info.Container)
 		if m := a.read.header.Matroska; m != nil {
+			m.ChaptersUnread = m.ChaptersUnread || (len(m.Chapters) == 0 && a.Info.Chapters > 0) // FFmpeg reads on after damage
 			a.read.edition = matroska.DefaultEdition(m.Chapters, a.Info.StartTime()+a.Info.Duration)
 		}
 	}()

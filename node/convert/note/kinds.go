@@ -117,6 +117,10 @@ var (
 	HiddenChaptersMissing = loss("hidden_chapters_missing", "Hidden or nested chapters were left out. MKV keeps them.")
 	ChapterOrderMissing   = loss("chapter_order_missing",
 		"The original's ordered chapters skip, repeat or add parts. The result plays as it is stored. MKV keeps the order.")
+	ChaptersSimplified = loss("chapters_simplified",
+		"The chapters could not be copied as they are. Editions, their order, and hidden or nested chapters may be missing.")
+	LinkedChaptersMissing = loss("linked_chapters_missing", "Chapters that play other files were left out.")
+	TagsSimplified        = loss("tags_simplified", "The tags could not be copied as they are. Some may be missing.")
 	GaplessUnsupported    = loss("gapless_unsupported", "The gapless information was left out: AAC does not support it. M4A keeps it.")
 	TagsUnsupported       = loss("tags_unsupported", "Title and other tags were left out: {format} does not support them.")
 	CameraTagsUnsupported = loss("camera_tags_unsupported", "Location, time and camera of the recording were left out: {format} does not support them.")

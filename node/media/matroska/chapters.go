@@ -69,7 +69,8 @@ func DefaultEdition(chapters []byte, end float64) (e media.Edition) {
 			e.Chapters = append(e.Chapters, media.Chapter{Period: period, Title: textOf(childOf(atom, idChapterDisplay), idChapterName)})
 		}
 	}
-	e.Reordered = numberOf(chosen.body, idEditionOrdered) != 0 && (jumps || played < end-slack)
+	e.Ordered = numberOf(chosen.body, idEditionOrdered) != 0
+	e.Reordered = e.Ordered && (jumps || played < end-slack)
 	return e
 }
 
@@ -77,6 +78,11 @@ func DefaultEdition(chapters []byte, end float64) (e media.Edition) {
 type chapterMove struct {
 	shift, end float64
 	trimmed    bool
+}
+
+// movedChapters returns the editions that an output gets, if its video is late by some seconds.
+func movedChapters(m media.MatroskaHeader, delay float64) []byte {
+	return chapterMove{shift: m.Shift + delay, end: m.End, trimmed: m.Trimmed}.editions(m.Chapters)
 }
 
 // editions returns the editions that keep a chapter.
@@ -122,16 +128,23 @@ func nanoseconds(id uint64, seconds float64) element {
 	return number(id, uint64(math.Round(1e9*max(0, seconds))))
 }
 
+// chapterFields returns the elements with these IDs in all editions and chapters.
+func chapterFields(body []byte, ids ...uint64) (found []element) {
+	for e := range eachElement(body) {
+		if e.id == idEdition || e.id == idChapter {
+			found = append(found, chapterFields(e.body, ids...)...)
+		} else if slices.Contains(ids, e.id) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
 // chapterUIDs returns the UIDs of all editions and chapters.
 func chapterUIDs(body []byte) map[uint64]bool {
 	uids := map[uint64]bool{}
-	for left := elements(body); len(left) > 0; left = left[1:] {
-		switch e := left[0]; e.id {
-		case idEdition, idChapter:
-			left = append(left, elements(e.body)...)
-		case idEditionUID, idChapterUID:
-			uids[binio.Uint(e.body)] = true
-		}
+	for _, e := range chapterFields(body, idEditionUID, idChapterUID) {
+		uids[binio.Uint(e.body)] = true
 	}
 	return uids
 }

@@ -48,12 +48,12 @@ func readPart(r *binio.Reader, id uint64) (body []byte) {
 	return body
 }
 
-// ReadHeader reads the headers of the tracks, the chapters and the tags. Its Matroska is nil if they cannot all be read.
+// ReadHeader reads the headers of the tracks, the chapters and the tags. Damage in one of them does not cost the others.
 func ReadHeader(r *binio.Reader) (h media.Header) {
-	entries := trackEntries(r)
-	if len(entries) == 0 {
+	if FirstCluster(r) == 0 {
 		return h
 	}
+	entries := trackEntries(r)
 	atmos := atmosTracks(r, entries)
 	for _, entry := range entries {
 		t := readTrack(entry)
@@ -61,15 +61,12 @@ func ReadHeader(r *binio.Reader) (h media.Header) {
 		h.Tracks = append(h.Tracks, t)
 	}
 
-	chapters, hasChapters := readCarried(r, idChapters)
+	chapters, ok := readCarried(r, idChapters)
 	fileTags, trackTags := readLastingTags(r, entries)
-	if !hasChapters || fileTags == nil {
-		return h
-	}
 	for i, tags := range trackTags {
 		h.Tracks[i].Tags = tags
 	}
-	h.Matroska = &media.MatroskaHeader{Info: carriedInfo(r), Tags: fileTags, Files: attachedFiles(r)}
+	h.Matroska = &media.MatroskaHeader{Info: carriedInfo(r), Tags: fileTags, ChaptersUnread: !ok, Files: attachedFiles(r)}
 	if len(chapters) > 0 {
 		h.Matroska.Chapters = parent(idChapters, childrenOf(chapters[0], idEdition)...).body
 	}

@@ -39,16 +39,13 @@ func WriteHeader(h media.Header, f binio.EditableFile, r *binio.Reader) error {
 	delay := x.videoDelay(h, r)
 	x.correctTracks(h, docType(r))
 
-	m := h.Matroska
-	if m == nil {
-		m = &media.MatroskaHeader{Chapters: x.parts[idChapters]} // FFmpeg's
-	} else {
-		x.parts[idInfo] = withInfo(x.parts[idInfo], *m)
-	}
-	if h.Matroska != nil || delay != 0 {
-		x.parts[idChapters] = chapterMove{shift: m.Shift + delay, end: m.End, trimmed: m.Trimmed}.editions(m.Chapters)
+	if m := h.Matroska; m != nil && !m.ChaptersUnread {
+		x.parts[idChapters] = movedChapters(*m, delay)
+	} else if delay != 0 {
+		x.parts[idChapters] = chapterMove{shift: delay}.editions(x.parts[idChapters]) // FFmpeg's
 	}
 	if h.Matroska != nil {
+		x.parts[idInfo] = withInfo(x.parts[idInfo], *h.Matroska)
 		x.parts[idTags] = x.mergedTags(h)
 	}
 	return cmp.Or(r.Err, x.write(f))
@@ -215,7 +212,7 @@ func correctTrack(t media.TrackHeader, entry element) element {
 // not what other files refer to.
 func withInfo(body []byte, m media.MatroskaHeader) []byte {
 	var ids []uint64
-	if !m.IsEdited("title") {
+	if !m.IsEdited("title") && m.Tags != nil { // FFmpeg moves a title from the tags to here
 		ids = append(ids, idTitle)
 	}
 	if !m.Trimmed && childOf(m.Info, linkElements[0]) != nil {

@@ -85,6 +85,33 @@ func TestHeaderOfMatroskaStaysIfItDoesNotFit(t *testing.T) {
 	}
 }
 
+func TestHeaderOfMatroskaThatDoesNotFitHasLosses(t *testing.T) {
+	source := richMatroska()
+	for name, want := range map[string]matroska.Losses{"short": {}, strings.Repeat("long", 200): {Chapters: true, Tags: true}} {
+		h := ReadHeader(bytes.NewReader(source), int64(len(source)), media.Matroska)
+		h.Tracks[1].Name = &name
+		_, written := rewritten(t, matroskaFilm(""), h, media.Matroska)
+		if got := matroska.HeaderLosses(*h.Matroska, *written.Matroska); got != want {
+			t.Errorf("with a name of %d bytes: got %+v, want %+v", len(name), got, want)
+		}
+	}
+}
+
+func TestHeaderOfMatroskaHasChaptersOrTagsIfTheOthersAreTooLarge(t *testing.T) {
+	const chapters, tags = "\x10\x43\xa7\x70", "\x12\x54\xc3\x67"
+	for _, large := range []string{chapters, tags} {
+		bodies := map[string]string{chapters: ebml("\x45\xb9", chapterAtom("\x00")), tags: ebml("\x73\x73", ebml("\x67\xc8"))}
+		bodies[large] += longEBML("\xec", strings.Repeat("\x00", 4<<20))
+		data := ebml("\x1a\x45\xdf\xa3") + longEBML("\x18\x53\x80\x67", longEBML(chapters, bodies[chapters]), longEBML(tags, bodies[tags]))
+
+		m := ReadHeader(strings.NewReader(data), int64(len(data)), media.Matroska).Matroska
+		got := [3]bool{m.ChaptersUnread, len(m.Chapters) > 0, len(m.Tags) > 0}
+		if want := [3]bool{large == chapters, large == tags, large == chapters}; got != want {
+			t.Errorf("with large %x: got unread chapters, chapters and tags %v, want %v", large, got, want)
+		}
+	}
+}
+
 func TestHeaderOfMatroskaGrowsBesideManyChapters(t *testing.T) {
 	chapters := ebml("\x10\x43\xa7\x70", ebml("\x45\xb9", strings.Repeat(chapterAtom("\x00"), 100)))
 	h := media.Header{Tracks: []media.TrackHeader{{Type: "audio", Language: "es-419"}}}
@@ -127,9 +154,12 @@ func FuzzHeader(f *testing.F) {
 			if h.Matroska != nil {
 				h.Matroska.Shift, h.Matroska.Trimmed = -from, from != 0
 				matroska.DefaultEdition(h.Matroska.Chapters, from)
+				matroska.HeaderLosses(*h.Matroska, *h.Matroska)
 			}
 			rewritten(t, data, h, c)
-			if _, got := rewritten(t, plain, h, c); len(got.Tracks) < 2 || c == media.Matroska && got.Matroska == nil {
+			_, got := rewritten(t, plain, h, c)
+			unread := c == media.Matroska && (got.Matroska.Tags == nil || got.Matroska.ChaptersUnread)
+			if len(got.Tracks) < 2 || unread {
 				t.Errorf("got %+v, want a file that can still be read", got)
 			}
 		}
