@@ -11,6 +11,9 @@ type Header struct {
 	Tracks   []TrackHeader
 	Matroska *MatroskaHeader // nil: the file keeps FFmpeg's title, tags and chapters
 
+	// Chapters is the number of visible chapters in the default edition, if FFmpeg counts others.
+	Chapters *int
+
 	// VideoStart is the second at which the chapters expect the video to begin, if that is known. FFmpeg delays all
 	// tracks of a Matroska file by the priming of its audio, but not the chapters.
 	VideoStart *float64
@@ -136,6 +139,9 @@ type Edition struct {
 	Ordered    bool // players follow its chapters
 	Reordered  bool // it makes players skip or repeat parts, or play other files
 }
+
+// IsPlain reports whether FFmpeg reads the chapters as players show them.
+func (e Edition) IsPlain() bool { return e.Others == 0 && !e.Unlisted && !e.Translated && !e.Reordered }
 
 // A Chapter is a named part of a film.
 type Chapter struct {

@@ -25,6 +25,8 @@ type Comparison struct {
 	Joined   bool    // the output was assembled from segments
 	NonVideo bool    // the output has everything but the video, and only its times are known
 
+	ShownChapters *int // see [media.Header].Chapters
+
 	Run     ffmpeg.Result   // that wrote the output
 	Damage  damage.Findings // in the input, if there was a reason to look for it
 	Lowered float64         // decibels by which it lowered the audio

@@ -29,10 +29,19 @@ func (c Comparison) differences() (notes []note.Note) {
 	if c.Kept.Cover() != nil && covers(c.Out.Info) == 0 {
 		notes = append(notes, note.CoverMissing.With())
 	}
-	if n := c.In.Chapters - c.Out.Chapters; c.Plan.KeepsChapters() && n > 0 && c.Plan.From == 0 && c.Plan.To == 0 {
+	if n := c.wantedChapters() - c.Out.Chapters; c.Plan.KeepsChapters() && n > 0 && c.Plan.From == 0 && c.Plan.To == 0 {
 		notes = append(notes, note.ChaptersMissing.With(strconv.Itoa(n)))
 	}
 	return notes
+}
+
+// wantedChapters returns how many chapters FFmpeg should find in the output. In Matroska it mixes the editions and counts
+// hidden chapters, which have notes of their own.
+func (c Comparison) wantedChapters() int {
+	if c.ShownChapters == nil {
+		return c.In.Chapters
+	}
+	return min(c.In.Chapters, *c.ShownChapters)
 }
 
 // covers counts the cover pictures.

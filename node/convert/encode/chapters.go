@@ -19,12 +19,11 @@ import (
 // withChapters returns the attempt with that list, if it needs one.
 func (e *Encoder) withChapters(ctx context.Context, a attempt) (_ attempt, err error) {
 	edition, gapless := a.read.edition, a.plan.Format.Container == media.MOV
-	misread := edition.Others > 0 || edition.Unlisted || edition.Translated || edition.Reordered
 	var all []ffmpeg.Chapter
 	switch {
 	case !a.plan.KeepsChapters() || a.CheckPaths() != nil:
 		return a, nil
-	case misread:
+	case !edition.IsPlain():
 		all = asProbed(edition.Chapters)
 	case a.plan.IsTrimmed() || gapless:
 		all, err = e.runner.ProbeChapters(ctx, a.Params)

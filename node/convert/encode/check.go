@@ -17,6 +17,7 @@ import (
 func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, report *Report) (err error) {
 	c.NonVideo, c.Run, c.Lowered = a.skipVideo, report.Result, report.Lowered
 	c.Cuts = max(c.Cuts, a.Scan.Skipped)
+	c.ShownChapters = report.header.Chapters
 	info := nonVideoInfo(a)
 	switch {
 	case a.skipVideo && info.Container == tagsOnly:

@@ -75,6 +75,9 @@ func (a attempt) header() (h media.Header) {
 	} else if !a.sample && a.plan.Format.Kind == media.Video {
 		h = media.Header{Tracks: a.trackHeaders(), Matroska: a.matroskaHeader(), VideoStart: a.videoStart()}
 	}
+	if edition := a.read.edition; !edition.IsPlain() {
+		h.Chapters = new(len(edition.Chapters))
+	}
 	h.Video = a.videoHeader()
 	return h
 }

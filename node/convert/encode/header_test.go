@@ -295,6 +295,7 @@ func TestHeaderKeepsEditionsOrSaysSo(t *testing.T) {
 		{"chapters cannot be read", []string{deep, two[1]}, nil, "mkv", 0, "1 [chapters_simplified]"},
 		{"a link", linked, nil, "mkv", 0, "1 []"},
 		{"a link in a trim", linked, nil, "mkv", 3, "1 [linked_chapters_missing]"},
+		{"MP4", two, nil, "mp4", 0, "0 [editions_missing]"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			suite.LongExcept(t, "tags are cut off")
