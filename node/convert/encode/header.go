@@ -34,13 +34,28 @@ func FixHeader(r *ffmpeg.Runner, h media.Header, path string, c media.Container,
 	if err != nil {
 		return fmt.Errorf("write the header: %w", err)
 	}
-	err = mediafile.WriteHeader(h, f, report.Bytes, c)
-	st, statErr := f.Stat()
-	if err := errors.Join(err, statErr, f.Close()); err != nil {
+	size, err := rewriteHeader(h, f, report.Bytes, c)
+	if err := errors.Join(err, f.Close()); err != nil {
 		return fmt.Errorf("write the header: %w", err)
 	}
-	report.Bytes = st.Size()
+	report.Bytes = size
 	return nil
+}
+
+// rewriteHeader returns the new size of f.
+func rewriteHeader(h media.Header, f *os.File, size int64, c media.Container) (int64, error) {
+	if err := mediafile.WriteHeader(h, f, size, c); err != nil {
+		return 0, err
+	}
+	st, err := f.Stat()
+	if err != nil {
+		return 0, err
+	}
+	size, err = mediafile.TrimPadding(f, st.Size(), c)
+	if err != nil || size == st.Size() {
+		return size, err
+	}
+	return size, f.Truncate(size)
 }
 
 // completeHeader gives the output its [attempt.header], and adds notes about what it still lacks.

@@ -17,6 +17,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/matroska"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -310,6 +311,21 @@ func TestHeaderKeepsEditionsOrSaysSo(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestHeaderLeavesNoPaddingInASmallFile(t *testing.T) {
+	suite.Slow(t)
+	tags := mediatest.Write(t, "tags.xml", []byte("<Tags><Tag>"+simpleTag("SYNOPSIS", strings.Repeat("word ", 4000), "")+"</Tag></Tags>"))
+	r, in := ffmpegtest.Runner(t), merged(t, "in.mkv", shortVideo(t), "--global-tags", tags)
+	out := convertedTo(t, r, in, "mkv", spec.Options{})
+	if got, most := len(mediatest.Read(t, out)), len(mediatest.Read(t, in)); got > most {
+		t.Errorf("got %d bytes, want at most the %d of the original", got, most)
+	}
+
+	x, ok, err := matroska.CueIndex(bytes.NewReader(mediatest.Read(t, out)), ffmpegtest.Probe(t, r, out))
+	if !ok || len(x.Keys) != 2 {
+		t.Errorf("got %d keyframes from the cues and %v, want 2", len(x.Keys), err)
 	}
 }
 

@@ -78,6 +78,19 @@ func TestHeaderOfMatroskaGrowsIntoThePadding(t *testing.T) {
 	}
 }
 
+func TestHeaderOfMatroskaLeavesPaddingOnlyInALargeFile(t *testing.T) {
+	const segment = "\x18\x53\x80\x67"
+	start, rest, _ := strings.Cut(string(matroskaFilm("")), segment)
+	for frames, cut := range map[int]int{100: 403, 1 << 20: 0} {
+		data := start + longEBML(segment, rest[2:], longEBML("\x1f\x43\xb6\x75", strings.Repeat("x", frames)))
+		file := memoryFile(data)
+		size, err := TrimPadding(&file, int64(len(data)), media.Matroska)
+		if err != nil || int(size) != len(data)-cut || !strings.HasSuffix(data, string(file[size-120:size])) {
+			t.Errorf("got %d of %d bytes and %v, want %d fewer and the same end", size, len(data), err, cut)
+		}
+	}
+}
+
 func TestHeaderOfMatroskaStaysIfItDoesNotFit(t *testing.T) {
 	h := media.Header{Tracks: []media.TrackHeader{{Type: "audio", Name: new(strings.Repeat("long", 200))}}}
 	if _, got := rewritten(t, matroskaFilm(""), h, media.Matroska); len(got.Tracks) != 2 || *got.Tracks[1].Name != "" {
@@ -156,7 +169,10 @@ func FuzzHeader(f *testing.F) {
 				matroska.DefaultEdition(h.Matroska.Chapters, from)
 				matroska.HeaderLosses(*h.Matroska, *h.Matroska)
 			}
-			rewritten(t, data, h, c)
+			own, _ := rewritten(t, data, h, c)
+			if size, err := TrimPadding(&own, int64(len(own)), c); err != nil || size > int64(len(own)) {
+				t.Errorf("got %d of %d bytes without the padding, and %v", size, len(own), err)
+			}
 			_, got := rewritten(t, plain, h, c)
 			unread := c == media.Matroska && (got.Matroska.Tags == nil || got.Matroska.ChaptersUnread)
 			if len(got.Tracks) < 2 || unread {

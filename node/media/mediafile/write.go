@@ -68,6 +68,14 @@ func WriteHeader(h media.Header, f binio.EditableFile, size int64, c media.Conta
 	return nil
 }
 
+// TrimPadding returns the size at which to cut a file after [WriteHeader]. See [matroska.TrimPadding].
+func TrimPadding(f binio.EditableFile, size int64, c media.Container) (int64, error) {
+	if c != media.Matroska && c != media.WebM {
+		return size, nil
+	}
+	return matroska.TrimPadding(f, binio.NewReader(f, size))
+}
+
 // WriteFrameRate corrects the frame rate of a file that FFmpeg has written. rates are those that it may have, the likeliest first.
 // See [mp4.EvenOutFrames] and [matroska.WriteFrameRate].
 func WriteFrameRate(f binio.EditableFile, size int64, c media.Container, rates []media.Rational) error {
