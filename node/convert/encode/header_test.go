@@ -116,6 +116,21 @@ func TestHeaderOfMP4ShowsForcedSubtitles(t *testing.T) {
 	}
 }
 
+func TestHeaderOfASilentMP4LinksChaptersBesideATimecode(t *testing.T) {
+	suite.Slow(t)
+	tags := mediatest.Write(t, "tags.xml", []byte("<Tags><Tag>"+simpleTag("TIMECODE", "01:02:03:04", "")+"</Tag></Tags>"))
+	in := merged(t, "in.mkv", shortVideo(t), "--global-tags", tags, "--chapters", chapterFile(t, chapterXML("A", 0, 2, "")+chapterXML("B", 2, 4, "")))
+	for _, format := range []string{"mp4", "mov"} {
+		t.Run(format, func(t *testing.T) {
+			suite.LongExcept(t, "mp4")
+			r := ffmpegtest.Runner(t)
+			if info := ffmpegtest.Probe(t, r, convertedTo(t, r, in, format, spec.Options{})); info.HasSubtitles() || info.Chapters != 2 {
+				t.Errorf("got %d chapters and subtitles: %v, want 2 and none", info.Chapters, info.HasSubtitles())
+			}
+		})
+	}
+}
+
 func TestHeaderHasTheRegionOfASubtitleFile(t *testing.T) {
 	suite.Slow(t)
 	for format, want := range map[string]string{"mkv": "pt-BR", "mp4": "pt-BR", "webm": "pt region_missing subtitle"} {

@@ -52,13 +52,17 @@ func typedTracks(r *binio.Reader, moov box) (traks []box, types []string) {
 
 	types = make([]string, len(traks))
 	for i, trak := range traks {
-		head := find(r, trak, "tkhd")
-		version := int64(fieldAt(r, head, 0) >> 24)
-		if !slices.Contains(chapters, fieldAt(r, head, 12+8*version)) {
+		if !slices.Contains(chapters, trackID(r, trak)) {
 			types[i] = streamType(r, trak)
 		}
 	}
 	return traks, types
+}
+
+func trackID(r *binio.Reader, trak box) uint64 {
+	head := find(r, trak, "tkhd")
+	version := int64(fieldAt(r, head, 0) >> 24)
+	return fieldAt(r, head, 12+8*version)
 }
 
 // ReadHeader reads the languages and the flags of the tracks.
@@ -123,6 +127,7 @@ func WriteHeader(h media.Header, f binio.EditableFile, r *binio.Reader) error {
 	if len(traks) > 0 && h.Video != (media.VideoHeader{}) {
 		e.correctVideo(h.Video, traks[0])
 	}
+	e.linkChapters(traks, types)
 
 	hasRoles := string(r.Read(find(r, box{to: r.Size}, "ftyp").from, 4)) != "qt  "
 	enabled := map[string]bool{} // type -> a track of it is enabled
@@ -144,6 +149,20 @@ func WriteHeader(h media.Header, f binio.EditableFile, r *binio.Reader) error {
 		}
 	}
 	return e.finish()
+}
+
+// linkChapters refers from the video to the chapter track, if no track does. FFmpeg writes one reference for each track,
+// and that to a timecode wins. In a silent film, players would then take the chapters for subtitles.
+func (e *movieEditor) linkChapters(traks []box, types []string) {
+	isLinked := slices.ContainsFunc(traks, func(trak box) bool { return find(e.file, trak, "tref", "chap").kind != "" })
+	hasChapters := find(e.file, e.moov, "udta", "chpl").kind != ""
+	at := slices.Index(types, "subtitle") // real subtitles would have the reference
+	if isLinked || !hasChapters || at < 0 {
+		return
+	}
+	if path := e.descend(traks[0], "tref", "tmcd"); path != nil {
+		e.insert(path[:2], path[1].to, encodeBox("chap", binio.Pack(uint32(trackID(e.file, traks[at])))))
+	}
 }
 
 // A trackChoice says whether a track plays, and instead of which others.
