@@ -195,24 +195,27 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 }
 
 func TestDamageAfterAHoleHasTheTimeOfTheOriginal(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	twoHoles := func(b []byte) []byte { return zeroed(9, 10)(zeroed(2, 6)(b)) }
 	for name, codecs := range map[string]string{"in.ts": damageH264 + "-c:a ac3", "in.avi": "-c:v mjpeg -q:v 2 -c:a pcm_s16le"} {
-		film := strings.ReplaceAll(damageFilm, "d=12", "d=36") + codecs // the first hole is so long that FFmpeg closes it
-		in := mediatest.Write(t, name, twoHoles(mediatest.Read(t, ffmpegtest.Make(t, name, strings.Fields(film)...))))
-		for way, flaws := range flawsWholeAndSplit(t, in, "mkv", quickly) {
-			var got []int
-			for _, flaw := range flaws {
-				var at, missing float64
-				fmt.Sscanf(flaw.Args["at"], "0:%f", &at)
-				fmt.Sscan(flaw.Args["seconds"], &missing)
-				got = append(got, int(math.Round(at/3)), int(math.Round(missing/3))) // in twelfths
+		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "in.avi")
+			film := strings.ReplaceAll(damageFilm, "d=12", "d=36") + codecs // the first hole is so long that FFmpeg closes it
+			in := mediatest.Write(t, name, twoHoles(mediatest.Read(t, ffmpegtest.Make(t, name, strings.Fields(film)...))))
+			for way, flaws := range flawsWholeAndSplit(t, in, "mkv", quickly) {
+				var got []int
+				for _, flaw := range flaws {
+					var at, missing float64
+					fmt.Sscanf(flaw.Args["at"], "0:%f", &at)
+					fmt.Sscan(flaw.Args["seconds"], &missing)
+					got = append(got, int(math.Round(at/3)), int(math.Round(missing/3))) // in twelfths
+				}
+				if !slices.Equal(got, []int{2, 4, 9, 1}) {
+					t.Errorf("%s: got %q, want 12 s at 0:06 and 3 s at 0:27", way, note.Texts(flaws))
+				}
 			}
-			if !slices.Equal(got, []int{2, 4, 9, 1}) {
-				t.Errorf("%s, %s: got %q, want 12 s at 0:06 and 3 s at 0:27", name, way, note.Texts(flaws))
-			}
-		}
+		})
 	}
 }
 

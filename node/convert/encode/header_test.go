@@ -101,7 +101,7 @@ func TestHeaderOfMP4ShowsForcedSubtitles(t *testing.T) {
 		{"not forced by an option", subtitle("en", "1", "0"), "1:forced=no", "", "00"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "those of the audio")
+			suite.LongExcept(t, "those_of_the_audio")
 			in := merged(t, "in.mkv", slices.Concat(film, row.subtitles)...)
 			for _, made := range resultsOf(t, ffmpegtest.Runner(t), taskFor(t, in, "mp4", spec.Options{Subtitle: row.option})) {
 				flags := ""
@@ -314,7 +314,7 @@ func TestHeaderKeepsEditionsOrSaysSo(t *testing.T) {
 		{"MP4", two, nil, "mp4", 0, "0 [editions_missing]"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "tags are cut off")
+			suite.LongExcept(t, "tags_are_cut_off")
 			in, o := merged(t, "in.mkv", shortVideo(t), "--chapters", chapterFile(t, row.editions...)), spec.Options{To: row.to, Preset: "ultrafast"}
 			if row.damage != nil {
 				in, o = mediatest.Write(t, "damaged.mkv", row.damage(mediatest.Read(t, in))), spec.Options{} // a copy is not split
