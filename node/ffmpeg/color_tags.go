@@ -81,7 +81,7 @@ var matrixRemovers = map[string]string{
 }
 
 // PlainMatrixArgs returns the input options for decoding a video whose matrix has a reserved value, as on some Android
-// phones. FFmpeg 7 refuses that before the first filter, so it is removed from the packets.
+// phones. FFmpeg 7 and later refuse that before the first filter, so it is removed from the packets.
 func (r *Runner) PlainMatrixArgs(film media.Stream) []string {
 	filter := matrixRemovers[film.Codec]
 	if film.Color.Matrix != media.ReservedColor || filter == "" || !r.tools.dialect.checksMatrix {

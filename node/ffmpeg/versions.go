@@ -83,7 +83,7 @@ func (d dialect) withVersion(text string) dialect {
 		version := 1000*media.Text(m[1]).Number() + media.Text(m[2]).Number()
 		d.crops = version >= ffmpeg71 // all nodes must see the same frames, so malla crops them itself
 		d.trails = version >= ffmpeg70 && version < ffmpeg9
-		d.checksMatrix = d.trails
+		d.checksMatrix = version >= ffmpeg70
 	}
 	return d
 }

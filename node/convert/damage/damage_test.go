@@ -88,6 +88,26 @@ func TestFrameLogTellsDamageFromPauses(t *testing.T) {
 	}
 }
 
+func TestFrameLogCountsATrackThatNeverResumesToTheEnd(t *testing.T) {
+	info := film
+	info.Streams = append(slices.Clone(film.Streams), media.Stream{Index: 1, Type: "video", Codec: "h264", Width: 2, Height: 2, FPS: 1})
+	log := newFrameLog(Scope{Params: ffmpeg.Params{Info: info}, Tracks: info.Streams})
+	for second := range 30 {
+		if second == 10 {
+			log.fail(ffmpeg.Demuxer)
+		}
+		if second < 10 {
+			log.frame(&log.tracks[0], float64(second))
+		}
+		if second < 10 || second >= 15 {
+			log.frame(&log.tracks[1], float64(second))
+		}
+	}
+	if got, want := fmt.Sprint(Merge(log.findings().Spots)), "[{10 30 20}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func FuzzFrameLog(f *testing.F) {
 	f.Add("0 1 D 9e3 V -4")
 	f.Fuzz(func(t *testing.T, words string) {

@@ -9,6 +9,7 @@ import (
 	"malla/node/convert/spec/spectest"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media"
 	"malla/node/nodetest/suite"
 )
 
@@ -45,5 +46,23 @@ func TestColorTagsThatFiltersRefuseAreConverted(t *testing.T) {
 				t.Errorf("look for black bars: got %d pixels and %v, want a grey frame", len(frame), err)
 			}
 		})
+	}
+}
+
+// This fails only with FFmpeg 7 and later.
+func TestColorTagsOfVP9MayHaveAReservedMatrix(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r := ffmpegtest.Runner(t)
+	in := ffmpegtest.Make(t, "in.ivf", "-f", "lavfi", "-i", "color=gray:size=64x64:rate=5:duration=1", "-c:v", "libvpx-vp9",
+		"-bsf:v", "vp9_metadata=color_space=6")
+	in = ffmpegtest.Make(t, "in.webm", "-i", in, "-c", "copy")
+	if got := ffmpegtest.Probe(t, r, in).Main().Color.Matrix; got != media.ReservedColor {
+		t.Fatalf("the source has the matrix %q, want a reserved one", got)
+	}
+
+	out := convertedTo(t, r, in, "mp4", spec.Options{Preset: "ultrafast", VideoCodec: "h264"})
+	if got := ffmpegtest.Probe(t, r, out).Main().Codec; got != "h264" {
+		t.Errorf("got the codec %q, want h264", got)
 	}
 }
