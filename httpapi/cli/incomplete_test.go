@@ -107,6 +107,11 @@ func TestIncompleteResultOfAnOlderReleaseDoesNotPassStrict(t *testing.T) {
 			}
 		}
 		r.wantFiles("out", "short.mp4", "whole.mp4")
+
+		results, _ := r.transcodeLines(exitDone, args...)
+		if short := results[r.at("in/short.mkv")]; len(short.Flaws) == 0 {
+			t.Errorf("without --strict: got %+v, want the flaws that --strict has found", short)
+		}
 	})
 }
 

@@ -49,6 +49,9 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 			f.report.noticeOnce("An older malla gave surround sound too low a bit rate. Those files are converted again.")
 			return false, nil
 		}
+		if !record.Checked && record.Refused.appliesTo(ctx, recipe, f.from) {
+			record.flawReport = record.Refused.flawReport // the old result has them too
+		}
 		if f.strict && f.findsDamage && !record.Checked && !record.isIncomplete() {
 			return false, f.redoUnchecked(protected)
 		}

@@ -16,6 +16,11 @@ type strictRefusal struct {
 	flawReport
 }
 
+// appliesTo reports whether r, which may be nil, is about that recipe and the file that is now at source.
+func (r *strictRefusal) appliesTo(ctx context.Context, recipe, source string) bool {
+	return r != nil && r.Recipe == recipe && r.Source.describes(ctx, source)
+}
+
 const notSaved = "so it was not saved: to get it anyway, leave out --strict"
 
 // refuseIncomplete returns an error if --strict rules out the result of a job.
@@ -48,7 +53,7 @@ func (f *transcodeFile) checkRefusal(ctx context.Context) error {
 		return nil
 	}
 	_, recipe, err := f.readSubtitles()
-	if err != nil || refused.Recipe != recipe || !refused.Source.describes(ctx, f.from) {
+	if err != nil || !refused.appliesTo(ctx, recipe, f.from) {
 		return err
 	}
 	return &incompleteError{refused.flawReport, notSaved}
