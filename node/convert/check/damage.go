@@ -15,15 +15,17 @@ func (c Comparison) damageNotes(short bool) []note.Note {
 	if c.Damage.End == 0 && short { // nothing was decoded here
 		got = c.Out.Duration
 	}
-	lacking := want - got
+	lacking := want - got - c.Cuts
 	decodedLess := (c.Damage.End > 0 || short) && lacking > ffmpeg.SlackSeconds && !c.Plan.Input.Estimated
 
+	earlier := spots
+	if last := len(spots) - 1; last >= 0 && spots[last].From > c.Damage.End-ffmpeg.SlackSeconds { // ends_early says the same
+		earlier, want = spots[:last], max(want, c.Plan.Trimmed(spots[last].From+spots[last].Missing))
+	}
+
 	switch {
-	case decodedLess && c.Damage.EndsBadly:
-		if last := len(spots) - 1; last >= 0 && spots[last].From > c.Damage.End-ffmpeg.SlackSeconds { // it says the same
-			spots, want = spots[:last], max(want, c.Plan.Trimmed(spots[last].From+spots[last].Missing))
-		}
-		return append(damage.Notes(spots), note.EndsEarly.With(note.Decimal(got, 1), note.Decimal(want, 1)))
+	case decodedLess && c.Damage.EndsBadly && lacking-damage.ClosedUp(earlier...) > ffmpeg.SlackSeconds:
+		return append(damage.Notes(earlier), note.EndsEarly.With(note.Decimal(got, 1), note.Decimal(want, 1)))
 	case decodedLess && len(spots) == 1 && spots[0].Missing < lacking/2: // without timestamps, as in AVI and MP3, the rest moves up
 		spots[0].Missing = lacking
 	case short && !c.isExplained(spots):

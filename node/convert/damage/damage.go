@@ -99,6 +99,20 @@ func inOriginal(spots []Spot) (moved []Spot) {
 	return moved
 }
 
+// AfterSeek returns the spots from a second of the original on, with the times that FFmpeg counts once it has sought there.
+func AfterSeek(spots []Spot, from float64) (later []Spot) {
+	shift := 0.0
+	for _, s := range Merge(spots) {
+		s.From, s.To = s.From+shift, s.To+shift
+		if s.To < from {
+			shift += ClosedUp(s)
+		} else {
+			later = append(later, s)
+		}
+	}
+	return later
+}
+
 // IsNote reports whether n is one of the [Notes].
 func IsNote(n note.Note) bool {
 	return slices.Contains([]string{note.PartMissing.With().Code, note.DecodingErrors.With().Code, note.MoreDamage.With().Code}, n.Code)

@@ -48,17 +48,22 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		return found, err
 	}
 	defer in.Close()
+	file := io.NewSectionReader(in, 0, in.Size)
 
 	suspect := search.decoded != nil || mayHaveOutage(a, c.In) || mayHaveSkipped(a, c)
 	if !search.searched && a.plan.Format.Kind == media.Video && suspect {
-		if search.outages, err = damage.Outages(ctx, e.runner, a.Params, io.NewSectionReader(in, 0, in.Size)); err != nil {
+		if search.outages, err = damage.Outages(ctx, e.runner, a.Params, file); err != nil {
 			return found, err
 		}
 		search.searched = true
 	}
 
-	end, err := damage.MissingEnd(in, in.Size, a.Info)
-	found.Spots = spotsWithin(slices.Concat(found.Spots, search.outages, end), a.plan.From, a.plan.To)
+	end, err := damage.MissingEnd(ctx, e.runner, a.Params, file)
+	outages := search.outages
+	if seekArgs(a) != nil {
+		outages = damage.AfterSeek(outages, a.plan.From)
+	}
+	found.Spots = spotsWithin(slices.Concat(found.Spots, outages, end), a.plan.From, a.plan.To)
 	report.Damage = damage.Merge(found.Spots)
 	return found, err
 }

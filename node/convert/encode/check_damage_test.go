@@ -25,6 +25,8 @@ const (
 	damageAudio = "-f lavfi -i anoisesrc=r=48000:d=12:seed=1 "
 	damageFilm  = damageVideo + damageAudio + "-g 25 -threads 1 "
 	damageH264  = "-c:v libx264 -preset veryfast -crf 15 "
+	damageLive  = "-c:v libvpx -deadline realtime -b:v 1M -c:a libopus -live 1"
+	damageDASH  = "-movflags frag_keyframe+empty_moov+global_sidx+dash"
 	damageHEVC  = "-c:v libx265 -preset ultrafast -x265-params log-level=0 -crf 12 "
 )
 
@@ -108,13 +110,17 @@ func convertInThirds(t *testing.T, r *ffmpeg.Runner, task Task) (_ Report, ok bo
 	return report, err == nil
 }
 
+// adverts makes the clock jump as where a part of a broadcast was cut out.
+const adverts = `-vf setpts=PTS+gte(T\,6)*30/TB -af asetpts=PTS+gte(T\,6)*30/TB ` + ffmpeg.FPSModeFlag + " vfr"
+
 var quickly = spec.Options{Preset: "ultrafast"}
 
 func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	const skipped = ` -vf select=not(between(t\,4.99\,7.99)) -af aselect=not(between(t\,4.99\,7.99)) ` + ffmpeg.FPSModeFlag + " vfr"
-	hole := zeroed(5, 8)
+	hole, twoHoles := zeroed(5, 8), func(b []byte) []byte { return zeroed(8, 10)(zeroed(1, 4)(b)) }
+	fromFive := spec.Options{Preset: "ultrafast", From: 5}
 	bitmaps := "-copyts -i " + mediatest.Write(t, "s.sup", whiteBoxPGS(11000, 11500)) + " " // FFmpeg reads ten seconds to open such a film
 	for _, row := range []struct {
 		name, args  string
@@ -133,6 +139,14 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 		{"end.avi", damageFilm + "-c:v mpeg4 -q:v 2 -c:a ac3", zeroed(9, 11.8), quickly, "part_missing", 9, 3, false},
 		{"tracks.mp4", damageFilm + damageH264 + "-map 0 -map 1 -map 1 -map 1 -map 1", zeroed(2, 5), quickly, "part_missing", 2, 3.5, false},
 		{"fragments.mp4", damageFilm + damageH264 + "-movflags frag_keyframe+empty_moov", zeroedFragments, quickly, "part_missing", 8, 4, true},
+		{"indexed fragments.mp4", damageFilm + damageH264 + damageDASH, hole, quickly, "part_missing", 5, 3.5, false},
+		{"indexed end.mp4", damageFilm + damageH264 + damageDASH, zeroed(9, 12), quickly, "ends_early", 0, 0, false},
+		{"recording.webm", damageFilm + damageLive, zeroed(9, 12), quickly, "part_missing", 9, 3, false},
+		{"recording.flv", damageFilm + damageH264 + "-c:a aac -flvflags no_duration_filesize", zeroed(9, 12), quickly, "part_missing", 9, 3, false},
+		{"end.flv", damageFilm + damageH264 + "-c:a aac", zeroed(9, 12), spec.Options{}, "ends_early", 0, 0, false},
+		{"end.ogv", damageFilm + "-q:v 10", zeroed(9, 12), quickly, "part_missing", 9, 3, false},
+		{"between adverts.ts", damageFilm + damageH264 + "-c:a ac3 " + adverts, zeroed(2, 4), quickly, "part_missing", 2, 2.5, false},
+		{"after a hole.avi", damageFilm + "-c:v mjpeg -q:v 2 -c:a pcm_s16le", twoHoles, fromFive, "part_missing", 8, 2, false},
 		{"copied.mov", damageFilm + "-c:v prores_ks -c:a pcm_s16le -ar 8000", hole, spec.Options{VideoCodec: "copy"}, "part_missing", 5, 3, false},
 		{"hole.flv", damageFilm + damageH264 + "-c:a aac", hole, quickly, "part_missing", 5, 3.5, false},
 		{"hole.wmv", damageFilm + "-c:v wmv2 -q:v 2", hole, quickly, "part_missing", 5, 3.5, false},
@@ -248,8 +262,8 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	const pause = `-vf select=not(between(t\,4\,8)) ` + ffmpeg.FPSModeFlag + " vfr "
-	const adverts = `-vf setpts=PTS+gte(T\,6)*30/TB -af asetpts=PTS+gte(T\,6)*30/TB ` + ffmpeg.FPSModeFlag + " vfr"
 	late := "-i " + mediatest.Write(t, "late.srt", []byte("1\n00:00:11,000 --> 00:00:16,000\nThe end\n")) + " "
+	padded := func(b []byte) []byte { return append(b, make([]byte, len(b))...) }
 	withoutTags := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("DURATION"), []byte("SOME_TAG")) }
 	for _, row := range []struct {
 		name, args string
@@ -263,7 +277,10 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 		{"still picture.mkv", damageFilm + damageH264 + pause, nil, quickly},
 		{"silent still picture.mp4", damageVideo + damageH264 + pause + "-g 25", nil, quickly},
 		{"slides.mkv", damageFilm + damageH264 + "-r 1 -ar 8000 -c:a flac -frame_size 8192", nil, quickly},
-		{"padded.avi", damageFilm + "-c:v mpeg4 -c:a ac3", func(b []byte) []byte { return append(b, make([]byte, len(b))...) }, quickly},
+		{"padded.avi", damageFilm + "-c:v mpeg4 -c:a ac3", padded, quickly},
+		{"padded.mp4", damageFilm + damageH264 + "-movflags frag_keyframe+empty_moov", padded, quickly},
+		{"recording.webm", damageFilm + damageLive, nil, quickly},
+		{"stopped without adverts.ts", damageFilm + damageH264 + "-c:a ac3 " + adverts, cutOff(11.53), quickly},
 		{"broadcast.ts", damageFilm + damageH264 + "-c:a ac3", func(b []byte) []byte { return b[len(b)/7/188*188 : len(b)*9/10] }, quickly},
 		{"broadcast in MPEG-2.ts", damageFilm + "-c:v mpeg2video -bf 2 -q:v 2", func(b []byte) []byte { return b[len(b)/7 : len(b)*9/10] }, quickly},
 		{"without adverts.ts", damageFilm + damageH264 + "-c:a ac3 " + adverts, nil, spec.Options{Preset: "ultrafast", Preserve: spec.On}},
