@@ -14,6 +14,9 @@ import (
 // plainMatrices lists the matrices that the filters of every version accept.
 var plainMatrices = []string{"bt709", "fcc", "bt470bg", "smpte170m", "smpte240m", "bt2020nc"}
 
+// Primaries lists the primaries that ffprobe reports, and that every version can set.
+var Primaries = []string{"bt709", "bt470m", "bt470bg", "smpte170m", "smpte240m", "film", "bt2020", "smpte428", "smpte431", "smpte432"}
+
 // Rare tags that mean something, and that every version can set.
 var (
 	rareMatrices  = []string{"bt2020c", "ycgco", "smpte2085", "chroma-derived-nc", "chroma-derived-c", "ictcp"}
@@ -35,13 +38,23 @@ func PlainColor(film media.Stream) media.Color {
 	return c
 }
 
-// PlainColorFilter returns the filter that removes the colour tags which other filters may refuse. It ends with a
-// comma, and is empty for most videos.
+// PlainColorFilter returns the filter that removes the colour tags which other filters may refuse. It also gives frames
+// the tags of HDR, which only the container may have. It ends with a comma, and is empty for most videos.
 func PlainColorFilter(film media.Stream) string {
-	var options []string
 	plain := PlainColor(film)
-	unnamed := film.Color.Matrix == "" && film.Color.HDR() // FFmpeg 5 has no name for the matrix of Dolby Vision
-	if plain.Matrix != film.Color.Matrix || unnamed {
+	if plain.HDR() {
+		matrix, primaries := "unknown", "unknown"
+		if slices.Contains(plainMatrices, plain.Matrix) {
+			matrix = plain.Matrix
+		}
+		if slices.Contains(Primaries, plain.Primaries) {
+			primaries = plain.Primaries
+		}
+		return "setparams=colorspace=" + matrix + ":color_trc=" + plain.Transfer + ":color_primaries=" + primaries + ","
+	}
+
+	var options []string
+	if plain.Matrix != film.Color.Matrix {
 		options = append(options, "colorspace=unknown")
 	}
 	if plain.Transfer != film.Color.Transfer {
@@ -49,9 +62,6 @@ func PlainColorFilter(film media.Stream) string {
 	}
 	if plain.Primaries != film.Color.Primaries {
 		options = append(options, "color_primaries=unknown")
-	}
-	if film.Codec == "prores" && plain.HDR() && plain.Primaries == "bt2020" && plain.Matrix == "bt2020nc" { // its frames may lack the tags
-		options = []string{"colorspace=bt2020nc", "color_trc=" + plain.Transfer, "color_primaries=bt2020"}
 	}
 	if options == nil {
 		return ""

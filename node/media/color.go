@@ -1,6 +1,7 @@
 package media
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 )
@@ -20,6 +21,21 @@ const ReservedColor = "reserved"
 // HasUnusablePrimaries reports whether the primaries mean nothing, or are those of EBU Tech 3213, which x265 refuses.
 func (c Color) HasUnusablePrimaries() bool {
 	return c.Primaries == ReservedColor || c.Primaries == "ebu3213"
+}
+
+// SetContainerHDR gives a video without a transfer function the tags of its container, if they mean HDR. They have the
+// numbers of ITU-T H.273. FFmpeg's decoders replace them even with unspecified ones.
+func (s *Stream) SetContainerHDR(primaries, transfer, matrix uint64) {
+	curve := map[uint64]string{16: "smpte2084", 18: "arib-std-b67"}[transfer]
+	if curve == "" || s.Color.Transfer != "" && s.Color.Transfer != ReservedColor {
+		return
+	}
+
+	s.Color.Transfer = curve
+	s.Color.Primaries = cmp.Or(map[uint64]string{1: "bt709", 11: "smpte431", 12: "smpte432"}[primaries], "bt2020")
+	if !s.IsRGB() {
+		s.Color.Matrix = cmp.Or(map[uint64]string{1: "bt709"}[matrix], "bt2020nc")
+	}
 }
 
 // HDR reports whether the transfer function is PQ or HLG.

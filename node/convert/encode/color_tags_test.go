@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -64,5 +65,20 @@ func TestColorTagsOfVP9MayHaveAReservedMatrix(t *testing.T) {
 	out := convertedTo(t, r, in, "mp4", spec.Options{Preset: "ultrafast", VideoCodec: "h264"})
 	if got := ffmpegtest.Probe(t, r, out).Main().Codec; got != "h264" {
 		t.Errorf("got the codec %q, want h264", got)
+	}
+}
+
+func TestColorTagsOfTheContainerSurviveACopy(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r := ffmpegtest.Runner(t)
+	unspecified := ffmpegtest.WithColors(t, [4]int{2, 2, 1, 0})
+	in := merged(t, "in.mkv", "--colour-transfer-characteristics", "0:18", "--colour-primaries", "0:9", "--colour-matrix", "0:1", unspecified)
+	for _, format := range []string{"mkv", "mp4"} {
+		out := convertedTo(t, r, in, format, spec.Options{VideoCodec: "copy"})
+		got, err := exec.Command(suite.Tool(t, "mediainfo"), "--Inform=Video;%transfer_characteristics% %colour_primaries%", out).Output()
+		if want := "HLG BT.2020\n"; err != nil || string(got) != want {
+			t.Errorf("%s: got %q and %v, want %q", format, got, err, want)
+		}
 	}
 }

@@ -18,6 +18,8 @@ func TestPreserveKeepsHDRDepthAndAudio(t *testing.T) {
 	r := ffmpegtest.Runner(t)
 	const hdr = "-vf setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=smpte2084 -colorspace bt2020nc -color_primaries bt2020 -color_trc smpte2084 "
 	const untagged = "prores_metadata=color_primaries=unknown:color_trc=unknown:colorspace=unknown"
+	const untaggedH264 = "h264_metadata=colour_primaries=2:transfer_characteristics=2:matrix_coefficients=2"
+	p3 := strings.NewReplacer("=bt2020:", "=smpte432:", " bt2020 ", " smpte432 ").Replace(hdr)
 	const gap = `-af asetpts=PTS+gt(T\,1)*0.3/TB `
 	trimmed := "eac3"
 	if strings.HasPrefix(ffmpegtest.Installed(t).Version, "9.") { // it would store the hidden part as the codec's delay
@@ -28,6 +30,10 @@ func TestPreserveKeepsHDRDepthAndAudio(t *testing.T) {
 		{"hdr.mkv", "av1", hdr + "-pix_fmt yuv420p10le -c:a:0 eac3 -c:a:1 flac", "av1 yuv420p10le smpte2084 eac3 flac"},
 		{"ten.mov", "save-space", "-pix_fmt yuv420p10le -c:a:0 pcm_s24le -c:a:1 aac", "hevc yuv420p10le pcm_s24le aac"},
 		{"prores.mov", "save-space", hdr + "-t 0.2 -c:v prores_ks -bsf:v " + untagged, "hevc yuv420p10le smpte2084 aac aac"},
+		{"prores.mkv", "save-space", hdr + "-t 0.2 -c:v prores_ks -c:a aac -bsf:v " + untagged, "hevc yuv420p10le smpte2084 aac aac"},
+		{"p3.mov", "save-space", p3 + "-t 0.2 -c:v prores_ks -bsf:v " + untagged, "hevc yuv420p10le smpte2084 aac aac"},
+		{"tagged.mkv", "save-space", hdr + "-pix_fmt yuv420p10le -c:a aac -bsf:v " + untaggedH264, "hevc yuv420p10le smpte2084 aac aac"},
+		{"tagged.mp4", "save-space", hdr + "-pix_fmt yuv420p10le -bsf:v " + untaggedH264, "hevc yuv420p10le smpte2084 aac aac"},
 		{"trimmed.mp4", "save-space", "-c:a:0 eac3 -c:a:1 aac -output_ts_offset -0.7", "hevc yuv420p " + trimmed + " aac"},
 		{"ebu.mp4", "save-space", "-c:a ac3 -bsf:v h264_metadata=colour_primaries=22", "hevc yuv420p ac3 ac3"},
 		{"twelve.mkv", "save-space", "-c:v ffv1 -pix_fmt yuv420p12le -c:a ac3", "hevc yuv420p12le ac3 ac3"},

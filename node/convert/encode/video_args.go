@@ -186,6 +186,9 @@ func VideoCopyArgs(v plan.Video) []string {
 	if v.Source.Codec == spec.X265.ID && v.Container == media.MOV {
 		args = append(args, "-tag:v:0", "hvc1")
 	}
+	if v.Source.Color.HDR() { // only the container may have the tags
+		args = append(args, colorTagArgs(v.Source.Color)...)
+	}
 	return args
 }
 
@@ -218,15 +221,17 @@ var rangeArgs = []string{"-color_range:v:0", "tv"}
 
 // colorArgs returns the arguments that restore the colour tags of a video copied from a container
 // that cannot store them.
-func colorArgs(c media.Color) []string {
-	args := slices.Clone(rangeArgs)
+func colorArgs(c media.Color) []string { return slices.Concat(rangeArgs, colorTagArgs(c)) }
+
+// colorTagArgs is like [colorArgs] without the range.
+func colorTagArgs(c media.Color) (args []string) {
 	if slices.Contains(plan.Matrices, c.Matrix) {
 		args = append(args, "-colorspace:v:0", c.Matrix)
 	}
 	if name, ok := plan.Transfers[c.Transfer]; ok {
 		args = append(args, "-color_trc:v:0", name)
 	}
-	if slices.Contains(plan.Primaries, c.Primaries) {
+	if slices.Contains(ffmpeg.Primaries, c.Primaries) {
 		args = append(args, "-color_primaries:v:0", c.Primaries)
 	}
 	return args

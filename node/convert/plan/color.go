@@ -16,7 +16,6 @@ var (
 		"bt709": "bt709", "bt470m": "gamma22", "bt470bg": "gamma28", "smpte170m": "smpte170m", "smpte240m": "smpte240m", "linear": "linear",
 		"iec61966-2-1": "iec61966-2-1", "bt2020-10": "bt2020-10", "bt2020-12": "bt2020-12", "smpte2084": "smpte2084", "arib-std-b67": "arib-std-b67",
 	}
-	Primaries = []string{"bt709", "bt470m", "bt470bg", "smpte170m", "smpte240m", "film", "bt2020", "smpte428", "smpte431", "smpte432"}
 )
 
 // Color returns the colour tags of the encoded video. It keeps the matrix with which players show

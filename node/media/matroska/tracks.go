@@ -18,6 +18,9 @@ const (
 	idCropRight     = 0x54dd
 	idDisplayWidth  = 0x54b0
 	idDisplayHeight = 0x54ba
+	idMatrix        = 0x55b1
+	idTransfer      = 0x55ba
+	idPrimaries     = 0x55bb
 )
 
 const maxTracks = 16 << 20 // bytes
@@ -46,7 +49,7 @@ func trackEntries(r *binio.Reader) (all [][]byte) {
 	return all
 }
 
-// CorrectTracks adds the crop of the video, and recognises WebVTT subtitles.
+// CorrectTracks adds the crop and the HDR tags of the video, and recognises WebVTT subtitles.
 func CorrectTracks(r *binio.Reader, info *media.Info) {
 	entries := trackEntries(r)
 	for i := range info.Streams {
@@ -57,7 +60,10 @@ func CorrectTracks(r *binio.Reader, info *media.Info) {
 		entry := entries[s.Index]
 		switch codec := strings.TrimRight(string(childOf(entry, idCodec)), "\x00"); {
 		case s.IsVideo():
-			addCrop(s, childOf(entry, idVideo))
+			video := childOf(entry, idVideo)
+			colour := childOf(video, idColour)
+			addCrop(s, video)
+			s.SetContainerHDR(numberOf(colour, idPrimaries), numberOf(colour, idTransfer), numberOf(colour, idMatrix))
 		case s.Type == "subtitle" && codec == "S_TEXT/WEBVTT" && childOf(entry, idEncodings) == nil:
 			s.Codec, s.MatroskaWebVTT = "webvtt", true
 		}
