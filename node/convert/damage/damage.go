@@ -3,7 +3,7 @@
 //
 //   - [Decode] finds where a demuxer or a decoder fails, and how much is missing there.
 //   - [Outages] finds where the packets of both video and audio are missing, or zeros have replaced them.
-//   - [MissingEnd] finds an end that is missing although the duration seems right.
+//   - [Unwritten] finds an end or a fragment that is missing although the duration seems right.
 //
 // These are not damage: a pause in one track, a clock that jumps, and errors in the first and last frames of a
 // recording, which may begin and end anywhere.

@@ -58,12 +58,12 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		search.searched = true
 	}
 
-	end, err := damage.MissingEnd(ctx, e.runner, a.Params, file)
+	unwritten, err := damage.Unwritten(ctx, e.runner, a.Params, file)
 	outages := search.outages
 	if seekArgs(a) != nil {
 		outages = damage.AfterSeek(outages, a.plan.From)
 	}
-	found.Spots = spotsWithin(slices.Concat(found.Spots, outages, end), a.plan.From, a.plan.To)
+	found.Spots = spotsWithin(slices.Concat(found.Spots, outages, unwritten), a.plan.From, a.plan.To)
 	report.Damage = damage.Merge(found.Spots)
 	return found, err
 }

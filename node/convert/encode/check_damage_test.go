@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -47,6 +48,15 @@ func zeroedFragments(b []byte) []byte {
 	from := len(b) * 15 / 24
 	clear(b[from+bytes.Index(b[from:], []byte("moof"))-4:])
 	return b
+}
+
+// zeroedBoxes returns the change that overwrites a fragmented MP4 from one moof box to another.
+func zeroedBoxes(from, to int) func([]byte) []byte {
+	return func(b []byte) []byte {
+		starts := regexp.MustCompile("moof").FindAllIndex(b, -1)
+		clear(b[starts[from][0]-4 : starts[to][0]-4])
+		return b
+	}
 }
 
 // garbled overwrites a few bytes in the middle of a file.
@@ -120,7 +130,7 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 	t.Parallel()
 	const skipped = ` -vf select=not(between(t\,4.99\,7.99)) -af aselect=not(between(t\,4.99\,7.99)) ` + ffmpeg.FPSModeFlag + " vfr"
 	hole, twoHoles := zeroed(5, 8), func(b []byte) []byte { return zeroed(8, 10)(zeroed(1, 4)(b)) }
-	fromFive := spec.Options{Preset: "ultrafast", From: 5}
+	fromFive, toEleven := spec.Options{Preset: "ultrafast", From: 5}, spec.Options{Preset: "ultrafast", To: 11}
 	bitmaps := "-copyts -i " + mediatest.Write(t, "s.sup", whiteBoxPGS(11000, 11500)) + " " // FFmpeg reads ten seconds to open such a film
 	for _, row := range []struct {
 		name, args  string
@@ -140,6 +150,9 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 		{"tracks.mp4", damageFilm + damageH264 + "-map 0 -map 1 -map 1 -map 1 -map 1", zeroed(2, 5), quickly, "part_missing", 2, 3.5, false},
 		{"fragments.mp4", damageFilm + damageH264 + "-movflags frag_keyframe+empty_moov", zeroedFragments, quickly, "part_missing", 8, 4, true},
 		{"indexed fragments.mp4", damageFilm + damageH264 + damageDASH, hole, quickly, "part_missing", 5, 3.5, false},
+		{"skipped fragments.mp4", damageFilm + damageH264 + damageDASH, zeroedBoxes(5, 8), quickly, "part_missing", 5, 3, false},
+		{"silent fragments.mp4", damageVideo + damageH264 + "-g 25 " + damageDASH, zeroedBoxes(5, 8), quickly, "part_missing", 5, 3, false},
+		{"adverts, then zeros.ts", damageFilm + damageH264 + "-c:a ac3 " + adverts, zeroed(9, 12), toEleven, "part_missing", 9, 3, false},
 		{"indexed end.mp4", damageFilm + damageH264 + damageDASH, zeroed(9, 12), quickly, "ends_early", 0, 0, false},
 		{"recording.webm", damageFilm + damageLive, zeroed(9, 12), quickly, "part_missing", 9, 3, false},
 		{"recording.flv", damageFilm + damageH264 + "-c:a aac -flvflags no_duration_filesize", zeroed(9, 12), quickly, "part_missing", 9, 3, false},

@@ -54,3 +54,13 @@ func MissingShare(f io.ReaderAt, size int64, c media.Container) (float64, error)
 	}
 	return 0, r.Err
 }
+
+// ZeroedFragments returns the seconds that an MP4 lists in its index of fragments, but has zeros for. It returns only read errors.
+func ZeroedFragments(f io.ReaderAt, size int64, c media.Container) ([]media.Period, error) {
+	if c != media.MOV {
+		return nil, nil
+	}
+	r := binio.NewReader(f, size)
+	lost := mp4.ZeroedFragments(r)
+	return lost, r.Err
+}

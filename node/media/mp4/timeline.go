@@ -129,46 +129,6 @@ func nonEmpty(r *binio.Reader, sizes box) (texts []bool) {
 // IsFragmented reports whether the index announces fragments, of which any number may follow.
 func IsFragmented(r *binio.Reader) bool { return find(r, box{to: r.Size}, "moov", "mvex").kind != "" }
 
-// ZeroedFrom returns the offset at which zeros replace the next box of a fragmented file, or else its size. FFmpeg finds no
-// fragments after that. Zeros do not count after the closing index, or where an index has told FFmpeg of more.
-func ZeroedFrom(r *binio.Reader) int64 {
-	if !IsFragmented(r) {
-		return r.Size
-	}
-	for at, indexed := int64(0), int64(0); ; {
-		next, ok := boxAt(r, at, r.Size)
-		switch {
-		case ok && next.kind == "sidx":
-			at, indexed = next.to, max(indexed, indexedUpTo(r, next))
-		case ok && next.kind != "mfra":
-			at = next.to
-		case next.kind == "\x00\x00\x00\x00" && at >= indexed:
-			return at
-		default:
-			return r.Size
-		}
-	}
-}
-
-// indexedUpTo returns the offset at which the fragments of a sidx box end (ISO/IEC 14496-12, section 8.16.3).
-func indexedUpTo(r *binio.Reader, sidx box) int64 {
-	const entry, longest = 12, 32 + 12<<16 // bytes
-	b, width := r.ReadUpTo(sidx.from, int(min(sidx.to-sidx.from, longest))), 4
-	if len(b) > 0 && b[0] == 1 {
-		width = 8
-	}
-	entries := 16 + 2*width
-	if len(b) < entries {
-		return 0
-	}
-
-	end := sidx.to + int64(binio.Uint(b[12+width:][:width]))
-	for b = b[entries:]; len(b) >= entry; b = b[entry:] {
-		end += int64(binio.Uint(b[:4]) &^ (1 << 31))
-	}
-	return end
-}
-
 // LastFrame returns when the last frame of a stream is shown, or zero if that is unknown.
 func LastFrame(r *binio.Reader, stream int) media.Period {
 	all := Timeline(r, nil)
