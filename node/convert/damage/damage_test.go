@@ -79,7 +79,6 @@ func TestFrameLogTellsDamageFromPauses(t *testing.T) {
 		"V V 0 1 9 10":         "{[] 11 false}",
 		"V V 3 4 5":            "{[{0 3 3}] 6 false}",
 		"0 1 V 2 3 4 5":        "{[{2 2 0}] 6 false}",
-		"0 1 V 2 32 3 4 5 6":   "{[{2 2 0}] 7 false}",
 		"0 1 2 3 D":            "{[] 4 true}",
 		"0 1 V 2 9000 3 4 5 6": "{[{2 2 0}] 7 false}",
 	} {

@@ -27,7 +27,6 @@ type trackLog struct {
 	end       float64 // of the latest frame
 	step      float64 // the duration of a frame
 	lastError float64
-	gap       Spot    // the latest, which later frames may still fill; zero if there is none
 	pause     float64 // the longest that the packets explain; +Inf if that is unknown
 }
 
@@ -76,23 +75,14 @@ func (l *frameLog) frame(t *trackLog, at float64) {
 	gap := at - t.end
 	afterError := t.end-t.lastError <= max(near, lag*t.step) || l.failedInProbe(t.end)
 	if t.began && gap > max(ffmpeg.MaxDrift, t.step/2) && (afterError || gap > t.pause) && !l.isStray(at) {
-		l.confirmGap(t)
-		t.gap, t.lastError = Spot{From: t.end, To: at, Missing: gap}, at
-	}
-	if t.gap.Missing > 0 && at < t.gap.To-near { // FFmpeg has closed a jump of the clock a frame too late
-		t.gap, t.lastError = Spot{}, at
+		l.add(Spot{From: t.end, To: at, Missing: gap})
+		t.lastError = at
 	}
 
 	if !t.began || !l.isStray(at) {
 		t.end = at + t.step
 	}
 	t.began, l.first = true, min(l.first, at)
-}
-
-func (l *frameLog) confirmGap(t *trackLog) {
-	if t.gap.Missing > 0 {
-		l.add(t.gap)
-	}
 }
 
 // failedInProbe reports whether the demuxer may have failed at a time, while FFmpeg was still reading ahead to open the file.
@@ -138,7 +128,6 @@ func (l *frameLog) add(s Spot) {
 func (l *frameLog) findings() Findings {
 	end := 0.0
 	for _, t := range l.tracks {
-		l.confirmGap(&t)
 		end = max(end, t.end)
 	}
 

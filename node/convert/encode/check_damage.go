@@ -31,9 +31,10 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 		return c.Damage, nil
 	}
 
-	if search.decoded == nil && (report.Complained || lostFrames(c) || a.copiesZeros(ctx)) {
+	bounded := a.withLongestPause(c)
+	if search.decoded == nil && (report.Complained || lostFrames(bounded) || a.copiesZeros(ctx)) {
 		scope := a.damageScope()
-		scope.Times = c.In.Times
+		scope.Times = bounded.In.Times
 		if found, err = e.decodeForDamage(ctx, scope, report); err != nil {
 			return found, err
 		}
@@ -77,6 +78,16 @@ func (e *Encoder) findForeignDamage(ctx context.Context, a attempt, c check.Comp
 	report.Complained = report.Complained || ffmpeg.Complains(report.Log, a.Info)
 	a.damage, c.Plan, c.Kept = &damageSearch{}, a.plan, a.tracks
 	return e.findDamage(ctx, a, c, report)
+}
+
+// withLongestPause gives the video of an MPEG stream, whose times are not listed, the longest pause that FFmpeg leaves open.
+func (a attempt) withLongestPause(c check.Comparison) check.Comparison {
+	const leftOpen = 11 // seconds
+	if film, ok := a.Info.Video(); ok && a.Info.Container.IsMPEG() && c.In.Times == nil {
+		c.In.Times = make([]media.TrackTimes, film.Index+1)
+		c.In.Times[film.Index].Longest = a.Scan.Pause + leftOpen
+	}
+	return c
 }
 
 // lostFrames reports whether the output lacks something although FFmpeg has not complained.

@@ -120,8 +120,12 @@ func convertInThirds(t *testing.T, r *ffmpeg.Runner, task Task) (_ Report, ok bo
 	return report, err == nil
 }
 
-// adverts makes the clock jump as where a part of a broadcast was cut out.
-const adverts = `-vf setpts=PTS+gte(T\,6)*30/TB -af asetpts=PTS+gte(T\,6)*30/TB ` + ffmpeg.FPSModeFlag + " vfr"
+// clockJump moves the second half of a film by 30 seconds. With adverts, no frame depends on one from the other half, as
+// where a part of a broadcast was cut out.
+const (
+	clockJump = `-vf setpts=PTS+gte(T\,6)*30/TB -af asetpts=PTS+gte(T\,6)*30/TB ` + ffmpeg.FPSModeFlag + " vfr"
+	adverts   = clockJump + " -bf 0"
+)
 
 var quickly = spec.Options{Preset: "ultrafast"}
 
@@ -241,6 +245,29 @@ func TestDamageAfterAHoleHasTheTimeOfTheOriginal(t *testing.T) {
 				if !slices.Equal(got, []int{2, 4, 9, 1}) {
 					t.Errorf("%s: got %q, want 12 s at 0:06 and 3 s at 0:27", way, note.Texts(flaws))
 				}
+			}
+		})
+	}
+}
+
+func TestDamageByAJumpOfTheClockCostsNoFrames(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	for name, row := range map[string]struct{ args, codes string }{"cut": {adverts, ""}, "reordered": {clockJump, "part_missing"}} {
+		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "reordered")
+			in := ffmpegtest.Make(t, "in.ts", strings.Fields(damageFilm+damageH264+"-c:a ac3 "+row.args)...)
+			r, out := ffmpegtest.Runner(t), filepath.Join(t.TempDir(), "out.mkv")
+			task := Task{Params: ffmpeg.Params{Input: in, Output: out, Info: ffmpegtest.Probe(t, r, in), Threads: 1}, Request: spectest.To("mkv", quickly)}
+			report, err := New(r).Convert(t.Context(), task, nil)
+			if err != nil {
+				t.Fatalf("convert: %v%s", err, ffmpegtest.Details(err))
+			}
+
+			flaws := slices.DeleteFunc(codesOf(report.Notes), func(code string) bool { return !note.IsFlaw(code) })
+			frames := len(ffmpegtest.Index(t, r, out, report.Output).Pictures)
+			if got := strings.Join(flaws, " "); frames != 300 || got != row.codes {
+				t.Errorf("got %d frames and the flaws %q, want 300 and %q", frames, got, row.codes)
 			}
 		})
 	}

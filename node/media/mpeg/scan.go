@@ -60,6 +60,7 @@ type scanner struct {
 type scannedTrack struct {
 	timed       bool
 	since, last int64    // decoding times of its latest stretch without a jump
+	shown       int64    // the latest presentation time in that stretch
 	format      uint32   // see [mpegaudio.ADTSFrame]
 	skipped     float64  // seconds in all its jumps ahead
 	gap         [2]int64 // decoding times before and after its latest jump ahead
@@ -77,7 +78,7 @@ func (s *scanner) transport(r io.Reader, programme int) error {
 	t := newTuner(programme)
 	return eachTSPacket(r, func(p tsPacket) error {
 		t.take(p)
-		_, dts := p.stamps()
+		pts, dts := p.stamps()
 		if dts == nil {
 			return nil
 		}
@@ -89,7 +90,7 @@ func (s *scanner) transport(r io.Reader, programme int) error {
 			if track.timed && due < track.last+Second/2000 {
 				s.overlaps, s.restarts = s.overlaps || e.kind == "audio", s.restarts || e.kind == "video"
 			}
-			s.advance(track, due)
+			s.advance(track, due, readStamp(pts))
 			if b := p.payload(); e.format[0] == adts {
 				s.compareFormat(track, b[min(len(b), 9+int(b[8])):])
 			}
@@ -129,8 +130,8 @@ func (s *scanner) programPacket(b []byte) (length int) {
 	} else if id < firstAudio || id > lastVideo {
 		id = 0
 	}
-	if _, dts := programStamps(b); id != 0 && dts != nil {
-		s.advance(s.track(id), readStamp(dts))
+	if pts, dts := programStamps(b); id != 0 && dts != nil {
+		s.advance(s.track(id), readStamp(dts), readStamp(pts))
 	}
 	return 6 + int(binary.BigEndian.Uint16(b[4:]))
 }
@@ -152,15 +153,15 @@ func (s *scanner) compareFormat(t *scannedTrack, frame []byte) {
 	}
 }
 
-// advance moves a track to a decoding time. A jump is a pause once another track has played
-// through it.
-func (s *scanner) advance(t *scannedTrack, due int64) {
+// advance moves a track to the decoding and the presentation time of a packet. A jump is a pause once another track has
+// played through it. So is one that frames are reordered across: FFmpeg would close it too late, and drop what follows.
+func (s *scanner) advance(t *scannedTrack, due, shown int64) {
 	const slack = tsSkew / 2
 	switch step := due - t.last; {
 	case !t.timed:
 		t.since = due
 	case step < -slack:
-		t.since, t.gap, s.restarts = due, [2]int64{}, true
+		t.since, t.shown, t.gap, s.restarts = due, shown, [2]int64{}, true
 	case step > slack:
 		t.gap = [2]int64{t.last, due}
 		t.since, s.jump = due, max(s.jump, float64(step)/Second)
@@ -169,8 +170,11 @@ func (s *scanner) advance(t *scannedTrack, due int64) {
 		if step <= tsPause { // a longer one is probably a cut, not lost reception
 			s.outage = max(s.outage, float64(step)/Second)
 		}
+		if due <= t.shown && t.shown <= due+slack {
+			s.Pause = max(s.Pause, float64(step)/Second)
+		}
 	}
-	t.timed, t.last = true, due
+	t.timed, t.last, t.shown = true, due, max(t.shown, shown)
 	for _, other := range s.tracks {
 		if from, to := other.gap[0], other.gap[1]; t.since <= from+slack && due >= to-slack {
 			s.Pause = max(s.Pause, float64(to-from)/Second)
