@@ -53,7 +53,8 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 
 	suspect := search.decoded != nil || mayHaveOutage(a, c.In) || mayHaveSkipped(a, c)
 	if !search.searched && a.plan.Format.Kind == media.Video && suspect {
-		if search.outages, err = damage.Outages(ctx, e.runner, a.Params, file); err != nil {
+		search.outages, err = damage.Outages(ctx, e.runner, a.Params, file)
+		if err != nil {
 			return found, err
 		}
 		search.searched = true
@@ -105,7 +106,8 @@ func lostFrames(c check.Comparison) bool {
 func (a attempt) copiesZeros(ctx context.Context) bool {
 	copied := a.tracks.Copied()
 	checksItself := a.Info.Container == media.Matroska || a.Info.Container == media.WebM
-	if a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound || checksItself {
+	decodes := a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound
+	if decodes || checksItself {
 		return false
 	}
 
