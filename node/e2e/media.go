@@ -1,20 +1,18 @@
 package e2e
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"math"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"sync"
 	"testing"
 	"time"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/mediacache"
 )
 
 // Tone is a tone of that many seconds in a file with tags, each as name=value.
@@ -56,11 +54,7 @@ func Sound(seconds int) []byte {
 // Encode runs FFmpeg and returns the file that it writes.
 func Encode(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if said, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-nostdin", "-v", "error"}, args...), path)...).CombinedOutput(); err != nil {
-		t.Fatalf("ffmpeg: %v: %s", err, said)
-	}
-	data, err := os.ReadFile(path)
+	data, err := os.ReadFile(mediacache.File(t, name, args...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,24 +72,16 @@ func WriteOld(t *testing.T, path string, data []byte) {
 // SongNumber is a song that no other number has.
 func SongNumber(i int) []byte { return Wave(20_000+int64(i)*4, byte(i)) }
 
-// generated maps each name that [Generated] has made to its bytes.
-var generated sync.Map
-
 // Generated returns the bytes of song.mp3, film.mp4 or long.mp4. They are the same in every call.
 func Generated(t *testing.T, name string) []byte {
 	t.Helper()
-	data, ok := generated.Load(name)
-	if !ok {
-		length := map[string]string{"song.mp3": "3", "film.mp4": "2", "long.mp4": "10"}[name]
-		const voices = "aevalsrc=0.3*sin(2*PI*220*t)+0.2*sin(2*PI*(330+40*sin(t))*t)+0.02*random(0):sample_rate=44100:duration="
-		args := []string{"-f", "lavfi", "-i", voices + length}
-		if filepath.Ext(name) == ".mp4" {
-			args = append(args, "-f", "lavfi", "-i", "testsrc2=size=320x240:rate=25:duration="+length, "-pix_fmt", "yuv420p", "-movflags", "+faststart")
-		}
-		args = append(args, "-ac", "2", "-metadata", "title=Malla example", "-metadata", "artist=Malla")
-		data, _ = generated.LoadOrStore(name, Encode(t, name, args...))
+	length := map[string]string{"song.mp3": "3", "film.mp4": "2", "long.mp4": "10"}[name]
+	const voices = "aevalsrc=0.3*sin(2*PI*220*t)+0.2*sin(2*PI*(330+40*sin(t))*t)+0.02*random(0):sample_rate=44100:duration="
+	args := []string{"-f", "lavfi", "-i", voices + length}
+	if filepath.Ext(name) == ".mp4" {
+		args = append(args, "-f", "lavfi", "-i", "testsrc2=size=320x240:rate=25:duration="+length, "-pix_fmt", "yuv420p", "-movflags", "+faststart")
 	}
-	return bytes.Clone(data.([]byte))
+	return Encode(t, name, append(args, "-ac", "2", "-metadata", "title=Malla example", "-metadata", "artist=Malla")...)
 }
 
 const ChunkSize = 8 << 20 // of stored bytes

@@ -9,7 +9,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -17,16 +16,22 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/suite"
 )
 
 // ffmpegs runs ffmpeg in a folder.
 func ffmpegs(t *testing.T, dir, args string, more ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "ffmpeg", append(strings.Fields("-nostdin -v error "+args), more...)...)
-	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("ffmpeg %s: %v\n%s", args, err, out)
+	words := append(strings.Fields(args), more...)
+	last := len(words) - 1
+	for i, word := range words {
+		if _, err := os.Stat(filepath.Join(dir, word)); err == nil || i == last {
+			words[i] = filepath.Join(dir, word)
+		}
+	}
+	if err := mediacache.Write(t.Context(), words[last], words[:last]...); err != nil {
+		t.Fatalf("%s: %v", args, err)
 	}
 }
 

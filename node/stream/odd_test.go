@@ -69,15 +69,6 @@ func numbers(t *testing.T, path string) []int {
 	return all
 }
 
-func ffmpegMakes(t *testing.T, name string, args ...string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-v", "error", "-y"}, args...), path)...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return path
-}
-
 // TestOddFilmsShowEachPictureAtItsTime watches films that cameras, cutters and recorders
 // write, in each quality.
 func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
@@ -89,13 +80,13 @@ func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
 		first int // number of the first picture
 		count int
 	}{
-		{"cuts in quick succession in Matroska", func(t *testing.T) string { return ffmpegMakes(t, "quick.mkv", quick...) }, 0, 100},
-		{"cuts in quick succession in a transport stream", func(t *testing.T) string { return ffmpegMakes(t, "quick.ts", quick...) }, 0, 100},
+		{"cuts in quick succession in Matroska", func(t *testing.T) string { return ffmpegtest.Make(t, "quick.mkv", quick...) }, 0, 100},
+		{"cuts in quick succession in a transport stream", func(t *testing.T) string { return ffmpegtest.Make(t, "quick.ts", quick...) }, 0, 100},
 		{"cut on a phone", func(t *testing.T) string {
-			return ffmpegMakes(t, "cut.mp4", "-ss", "1.2", "-i", ffmpegMakes(t, "whole.mp4", counted("5", "-bf", "2", "-g", "75")...), "-c", "copy")
+			return ffmpegtest.Make(t, "cut.mp4", "-ss", "1.2", "-i", ffmpegtest.Make(t, "whole.mp4", counted("5", "-bf", "2", "-g", "75")...), "-c", "copy")
 		}, 30, 95},
 		{"broken off by a power cut", func(t *testing.T) string {
-			path := ffmpegMakes(t, "whole.mp4", counted("5", "-g", "25", "-movflags", "frag_keyframe+empty_moov")...)
+			path := ffmpegtest.Make(t, "whole.mp4", counted("5", "-g", "25", "-movflags", "frag_keyframe+empty_moov")...)
 			data, err := os.ReadFile(path)
 			if err != nil {
 				t.Fatal(err)

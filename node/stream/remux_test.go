@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -30,11 +29,9 @@ func (i intake) Write(_ context.Context, _ string, r io.Reader, _ int64) (blobs.
 // TestRemuxOfATransportStream copies one and makes clips of the copy.
 func TestRemuxOfATransportStream(t *testing.T) {
 	suite.Slow(t)
+	in := ffmpegtest.Make(t, "in.ts", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=7", "-c:v", "libx264", "-preset", "veryfast", "-g", "50")
 	dir := t.TempDir()
-	in, copied := filepath.Join(dir, "in.ts"), filepath.Join(dir, "copy")
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=7", "-c:v", "libx264", "-preset", "veryfast", "-g", "50", in).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	copied := filepath.Join(dir, "copy")
 	r := ffmpegtest.Runner(t)
 	info, err := r.Probe(t.Context(), in)
 	if err != nil {

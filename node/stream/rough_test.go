@@ -53,7 +53,7 @@ func TestRoughIndexShowsEachPictureOnceAtItsTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			suite.LongExcept(t, "ntsc")
-			path := ffmpegMakes(t, "film.mkv", row.args...)
+			path := ffmpegtest.Make(t, "film.mkv", row.args...)
 			info, x, ok := roughFilm(t, path)
 			if !ok {
 				t.Fatal("got no rough index")
@@ -92,7 +92,7 @@ func TestRoughIndexLeavesOddFilmsToTheExactOne(t *testing.T) {
 		"variable rate":  counted("4", "-g", "50", "-vf", `settb=1/1000,setpts=N*41+mod(N*7\,29)`, "-fps_mode", "passthrough", "-enc_time_base", "1/1000"),
 		"only keyframes": counted("4", "-g", "1"),
 	} {
-		if _, _, ok := roughFilm(t, ffmpegMakes(t, "film.mkv", args...)); ok {
+		if _, _, ok := roughFilm(t, ffmpegtest.Make(t, "film.mkv", args...)); ok {
 			t.Errorf("%s: got a rough index, want none", name)
 		}
 	}

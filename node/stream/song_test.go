@@ -8,7 +8,6 @@ import (
 	"io"
 	"math"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"testing"
@@ -24,10 +23,7 @@ import (
 // aSong is a mesh of a node that has a sine of so many seconds.
 func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "song.flac")
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", fmt.Sprintf("sine=sample_rate=44100:duration=%d", seconds), path).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	path := ffmpegtest.Make(t, "song.flac", "-f", "lavfi", "-i", fmt.Sprintf("sine=sample_rate=44100:duration=%d", seconds))
 	runner := ffmpegtest.Runner(t)
 	info, err := runner.Probe(t.Context(), path)
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/ffmpeg/ffmpegtest"
 )
 
 // A recording is a film with a flash and a beep one second before the end of each scene.
@@ -110,7 +112,7 @@ func (rec recording) write(t *testing.T) string {
 		add("extra", fmt.Sprintf("aevalsrc='if(%s,0.5*sin(6283*t))':s=48000:d=%g", beeps, start), 0, "-c:a", "ac3")
 		order = append(order, "extra")
 	}
-	ffmpegMakes(t, "unused.wav", append(args, "-filter_complex", "anullsrc=d=0.01[none]", "-map", "[none]")...)
+	ffmpegtest.Make(t, "unused.wav", append(args, "-filter_complex", "anullsrc=d=0.01[none]", "-map", "[none]")...)
 	inputs, outputs := []string{"-copyts"}, []string{"-c", "copy"}
 	for i, track := range order {
 		inputs = append(inputs, "-itsoffset", fmt.Sprint(rec.clock-base), "-analyzeduration", "200000", "-i", "concat:"+strings.Join(tracks[track], "|"))
@@ -122,7 +124,7 @@ func (rec recording) write(t *testing.T) string {
 			outputs = append(outputs, "-muxdelay", "0") // and for those too, or the overlap would have none
 		}
 	}
-	path := ffmpegMakes(t, "recording."+rec.container, append(inputs, outputs...)...)
+	path := ffmpegtest.Make(t, "recording."+rec.container, append(inputs, outputs...)...)
 	return path
 }
 

@@ -64,14 +64,14 @@ func TestSyncOfAVIWithLittleAudio(t *testing.T) {
 	t.Parallel()
 	for _, sound := range []string{"'if(between(t,1,1.2),0.5*sin(6283*t))':s=4000:d=2", "0:s=48000:d=0.02"} {
 		c := syncCase{runner: ffmpegtest.Runner(t)}
-		c.path = ffmpegMakes(t, "clip.mkv", "-f", "lavfi", "-i", "color=size=64x48:d=2", "-f", "lavfi", "-i", "aevalsrc="+sound, "-c:a", "pcm_s16le")
+		c.path = ffmpegtest.Make(t, "clip.mkv", "-f", "lavfi", "-i", "color=size=64x48:d=2", "-f", "lavfi", "-i", "aevalsrc="+sound, "-c:a", "pcm_s16le")
 		var err error
 		c.info, err = c.runner.Probe(t.Context(), c.path)
 		succeeds(t, err)
 		p := c.params(t, "avi", `{}`)
 		_, err = encode.New(c.runner).Convert(t.Context(), p, nil)
 		succeeds(t, err)
-		if len(contents(t, ffmpegMakes(t, "audio.mp3", "-i", p.Output, "-vn", "-c", "copy", "-write_xing", "0", "-id3v2_version", "0"))) == 0 {
+		if len(contents(t, ffmpegtest.Make(t, "audio.mp3", "-i", p.Output, "-vn", "-c", "copy", "-write_xing", "0", "-id3v2_version", "0"))) == 0 {
 			t.Errorf("%s: got an empty audio track, want some samples", sound)
 			continue
 		}
@@ -317,7 +317,7 @@ func beepsIn(t *testing.T, path string, track int) (start float64, beeps []float
 	t.Helper()
 	const rate, loud = 8000, 1000 // a beep reaches only 1400 if both malla and this function mix it down from 5.1
 	first, spec := filepath.Join(t.TempDir(), "first"), fmt.Sprint("0:a:", track)
-	raw := contents(t, ffmpegMakes(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000", "-avoid_negative_ts", "disabled", "-f", "framecrc", first,
+	raw := contents(t, ffmpegtest.Make(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000", "-avoid_negative_ts", "disabled", "-f", "framecrc", first,
 		"-map", spec, "-ac", "1", "-ar", "8000", "-f", "s16le"))
 	for line := range strings.Lines(string(contents(t, first))) {
 		if _, err := fmt.Sscanf(line, "0, %f,", &start); err == nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 	"malla/node/stream/transcode"
 )
@@ -74,7 +75,7 @@ func TestTSKeepsTheSoundWithCopiedVideo(t *testing.T) {
 			}
 			one := scene{seconds: 3, layout: "5.1", rate: 48000, size: "64x64", fps: 25}
 			c := newSyncCase(t, recording{container: "mkv", codec: "ac3", scenes: []scene{one, one}})
-			c.path = ffmpegMakes(t, "reordered.mkv", append([]string{"-i", c.path, "-c:a", "copy", "-g", "25", "-bf", "3", "-c:v"}, codec...)...)
+			c.path = ffmpegtest.Make(t, "reordered.mkv", append([]string{"-i", c.path, "-c:a", "copy", "-g", "25", "-bf", "3", "-c:v"}, codec...)...)
 			p := c.tsPlayer(t)
 			p.checkSync(t, "ts-copy-a1d", c.marks())
 			for _, name := range []string{"ts-copy-a2.m3u8", "ts-v720-a1.m3u8", "ts-copy-a1/99.ts"} {

@@ -50,11 +50,7 @@ func (d disk) FillFiles(ctx context.Context, ref blobs.Ref, path string, _ int) 
 // film is an item that was made by ffmpeg with these arguments.
 func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, plan) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-v", "error", "-y"}, args...), path)...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return filmAt(t, path)
+	return filmAt(t, ffmpegtest.Make(t, name, args...))
 }
 
 // filmAt returns a maker, an item and a plan for a file.

@@ -10,7 +10,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +20,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/netns"
 	"malla/node/nodetest/suite"
 )
@@ -158,12 +158,8 @@ func asks(tv television) {
 // made is a file that ffmpeg makes of four seconds of pictures and sound.
 func made(t *testing.T, name string, args ...string) httpapi.File {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	args = append([]string{"-nostdin", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=4", "-f", "lavfi", "-i", "sine=sample_rate=44100:duration=4"}, args...)
-	if said, err := exec.CommandContext(t.Context(), "ffmpeg", append(args, path)...).CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v: %s", name, err, said)
-	}
-	f, err := os.Open(path)
+	inputs := []string{"-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=4", "-f", "lavfi", "-i", "sine=sample_rate=44100:duration=4"}
+	f, err := os.Open(mediacache.File(t, name, append(inputs, args...)...))
 	if err != nil {
 		t.Fatal(err)
 	}

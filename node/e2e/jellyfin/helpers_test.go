@@ -8,9 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -18,6 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/mediacache"
 )
 
 type object = map[string]any
@@ -61,11 +60,7 @@ func (h *home) rest(request, body string) object {
 // ffmpeg returns the file that FFmpeg writes.
 func ffmpeg(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), name)
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-v", "error"}, args...), file)...).CombinedOutput(); err != nil {
-		t.Fatalf("ffmpeg: %v: %s", err, out)
-	}
-	return must(os.ReadFile(file))
+	return must(os.ReadFile(mediacache.File(t, name, args...)))
 }
 
 // clip returns 20 seconds of H.264 and AAC, different for each pitch. more may add inputs.

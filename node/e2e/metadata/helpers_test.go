@@ -10,9 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +21,7 @@ import (
 	"malla/node"
 	"malla/node/metadata"
 	"malla/node/nodetest"
+	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/simnet"
 )
 
@@ -127,11 +126,7 @@ func startHome(t *testing.T, nodes int, interval time.Duration) *home {
 func (h *home) set(name, value string) { h.Node(0).Set(h.admin, map[string]any{name: value}) }
 
 func (h *home) ffmpeg(name string, args ...string) []byte {
-	file := filepath.Join(h.t.TempDir(), name)
-	if out, err := exec.CommandContext(h.t.Context(), "ffmpeg", slices.Concat([]string{"-v", "error"}, args, []string{file})...).CombinedOutput(); err != nil {
-		h.t.Fatalf("ffmpeg: %v: %s", err, out)
-	}
-	return must(os.ReadFile(file))
+	return must(os.ReadFile(mediacache.File(h.t, name, args...)))
 }
 
 // put uploads a file and returns its id.

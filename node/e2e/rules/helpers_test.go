@@ -6,10 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -48,12 +45,7 @@ func check(err error) {
 func song(seed uint64) []byte { return testmedia.Noise(seed, testmedia.NoiseRate/4) }
 
 func video(t *testing.T, name string, args ...string) []byte {
-	file := filepath.Join(t.TempDir(), name)
-	args = slices.Concat([]string{"-v", "error", "-f", "lavfi", "-i", "testsrc2=s=160x120:r=10:d=3"}, args, []string{file})
-	if out, err := exec.CommandContext(t.Context(), "ffmpeg", args...).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return must(os.ReadFile(file))
+	return e2e.Encode(t, name, append([]string{"-f", "lavfi", "-i", "testsrc2=s=160x120:r=10:d=3"}, args...)...)
 }
 
 func (h *home) put(where string, data []byte) string {

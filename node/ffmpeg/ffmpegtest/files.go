@@ -7,43 +7,33 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"malla/node/ffmpeg"
 	"malla/node/media/mediatest"
+	"malla/node/nodetest/mediacache"
 )
 
 // Command returns a call of ffmpeg, outside the sandbox. [ffmpeg.FPSModeFlag] works in every version.
 func Command(t testing.TB, args ...string) *exec.Cmd {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), Installed(t).FFmpeg, args...)
-	for i, arg := range cmd.Args {
-		if arg == ffmpeg.FPSModeFlag && IsOld(t) {
-			cmd.Args[i] = "-vsync"
-		}
-	}
-	return cmd
+	return exec.CommandContext(t.Context(), Installed(t).FFmpeg, inDialect(t, args)...)
 }
 
-// made keeps what [Make] made: arguments -> bytes.
-var made sync.Map
-
-// Make runs ffmpeg with arguments of the test's own and returns the path
-// of what it made.
+// Make is like [mediacache.File], but [ffmpeg.FPSModeFlag] works in every version.
 func Make(t testing.TB, name string, args ...string) string {
 	t.Helper()
-	key := filepath.Ext(name) + " " + strings.Join(args, " ")
-	if data, ok := made.Load(key); ok {
-		return mediatest.Write(t, name, data.([]byte))
+	return mediacache.File(t, name, inDialect(t, args)...)
+}
+
+func inDialect(t testing.TB, args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if arg == ffmpeg.FPSModeFlag && IsOld(t) {
+			args[i] = "-vsync"
+		}
 	}
-	path := filepath.Join(t.TempDir(), name)
-	args = append([]string{"-nostdin", "-v", "error", "-y"}, args...)
-	if out, err := Command(t, append(args, path)...).CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v\n%s", name, err, out)
-	}
-	made.Store(key, mediatest.Read(t, path))
-	return path
+	return args
 }
 
 // With returns a copy of args with more behind it.

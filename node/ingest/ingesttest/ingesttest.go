@@ -2,14 +2,11 @@
 package ingesttest
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -126,27 +123,12 @@ func (Ahead) Propose(context.Context, state.Command) (state.Result, error) {
 	return state.Result{Index: 1 << 40, ID: "new"}, nil
 }
 
-// footage is a film of 12 s and about 25 MB, encoded once for all who need one.
-var footage = sync.OnceValues(func() ([]byte, error) {
-	return exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=s=640x480:r=25:d=4,noise=alls=60:allf=t,loop=loop=2:size=100",
-		"-f", "lavfi", "-i", "sine=d=12",
-		"-c:v", "mpeg4", "-q:v", "2", "-c:a", "libmp3lame", "-f", "nut", "-").Output()
-})
-
-// Film copies a film of 12 s into a file of that name, and returns its path.
+// Film copies a film of 12 s and about 25 MB into a file of that name, and returns its path.
 func Film(t *testing.T, name string, args ...string) string {
 	t.Helper()
-	film, err := footage()
-	if err != nil {
-		t.Fatalf("make a film: %v", err)
-	}
-	path := filepath.Join(t.TempDir(), name)
-	cmd := ffmpegtest.Command(t, append(append([]string{"-v", "error", "-i", "-", "-c", "copy"}, args...), path)...)
-	cmd.Stdin = bytes.NewReader(film)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v\n%s", name, err, out)
-	}
-	return path
+	footage := ffmpegtest.Make(t, "film.nut", "-f", "lavfi", "-i", "testsrc2=s=640x480:r=25:d=4,noise=alls=60:allf=t,loop=loop=2:size=100",
+		"-f", "lavfi", "-i", "sine=d=12", "-c:v", "mpeg4", "-q:v", "2", "-c:a", "libmp3lame")
+	return ffmpegtest.Make(t, name, append([]string{"-i", footage, "-c", "copy"}, args...)...)
 }
 
 // Song makes a short sound in a file of that name.

@@ -8,7 +8,7 @@ import (
 )
 
 func TestQuickTestsLinkNoLargeLibraries(t *testing.T) {
-	quick, err := exec.Command(Tool(t, "bash"), inRepository(t, ".ci/test"), "quick-packages").Output()
+	quick, err := exec.Command(Tool(t, "bash"), Root+"/.ci/test", "quick-packages").Output()
 	if err != nil || !strings.Contains(string(quick), "malla/node/e2e/releases\n") {
 		t.Fatalf("got the packages %q and the error %v, want node/e2e/releases among them", quick, err)
 	}

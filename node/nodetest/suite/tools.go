@@ -26,7 +26,7 @@ func Missing(t testing.TB, tool string) {
 func Tool(t testing.TB, names ...string) string {
 	t.Helper()
 	for _, name := range names {
-		for _, dir := range []string{"", inRepository(t, ".cache/tools/bin"), "/usr/sbin"} {
+		for _, dir := range []string{"", filepath.Join(Root, ".cache/tools/bin"), "/usr/sbin"} {
 			if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil {
 				Slow(t)
 				return path
@@ -47,7 +47,7 @@ func Chromium(t testing.TB) string {
 // NodeModule is like [Tool] for a file or folder of a package in .ci/package.json, and for Node.js.
 func NodeModule(t testing.TB, name string) string {
 	t.Helper()
-	path := inRepository(t, ".ci/node_modules/"+name)
+	path := filepath.Join(Root, ".ci/node_modules", name)
 	if _, err := os.Stat(path); err != nil {
 		Missing(t, name+" from npm")
 	}
@@ -63,17 +63,13 @@ func Commit(t testing.TB, commit string) {
 	}
 }
 
-// inRepository returns the absolute path of a file of the module that the test runs in.
-func inRepository(t testing.TB, name string) string {
-	t.Helper()
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
+// Root is the top directory of the repository, or empty if the process was started outside of it.
+var Root = func() string {
+	dir, _ := os.Getwd()
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
+			return dir
 		}
 	}
-	return filepath.Join(dir, filepath.FromSlash(name))
-}
+	return ""
+}()

@@ -13,6 +13,8 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
+
+	"malla/node/nodetest/mediacache"
 )
 
 // Film writes a test pattern with a running clock and a tone.
@@ -25,7 +27,11 @@ func Film(ctx context.Context, path string, seconds float64, seed int) error {
 		path)
 }
 
-func ffmpeg(ctx context.Context, args ...string) error { return ffmpegFrom(ctx, nil, args...) }
+// ffmpeg writes the file that its last argument names.
+func ffmpeg(ctx context.Context, args ...string) error {
+	last := len(args) - 1
+	return mediacache.Write(ctx, args[last], args[:last]...)
+}
 
 func ffmpegFrom(ctx context.Context, stdin io.Reader, args ...string) error {
 	var said bytes.Buffer

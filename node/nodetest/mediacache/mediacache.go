@@ -1,0 +1,137 @@
+// Package mediacache generates files with FFmpeg, and keeps those of tests in .cache/media for later runs.
+// A file is found again by FFmpeg's version, the arguments and the contents of the inputs.
+package mediacache
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"testing"
+	"time"
+
+	"malla/node/nodetest/suite"
+)
+
+// maxSize is the size in bytes of the largest file that is kept. Larger ones are mostly copies, which are cheap to make.
+const maxSize = 64 << 20
+
+type cache struct {
+	dir     string // empty: nothing is kept
+	program string
+	version string
+}
+
+var shared = sync.OnceValues(func() (cache, error) {
+	program, err := exec.LookPath("ffmpeg")
+	if err != nil || !testing.Testing() || suite.Root == "" {
+		return cache{program: program}, err
+	}
+	version, err := exec.Command(program, "-version").Output()
+	return cache{dir: filepath.Join(suite.Root, ".cache", "media"), program: program, version: string(version)}, err
+})
+
+// Write creates the file at path with FFmpeg. args are all arguments before that path, and must name no other output.
+func Write(ctx context.Context, path string, args ...string) error {
+	c, err := shared()
+	if err != nil {
+		return fmt.Errorf("ffmpeg: %w", err)
+	}
+	return c.write(ctx, path, args)
+}
+
+// File is like [Write] for a file in a new directory of the test, and returns its path.
+func File(t testing.TB, name string, args ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := Write(t.Context(), path, args...); err != nil {
+		t.Fatalf("make %s: %v", name, err)
+	}
+	return path
+}
+
+func (c cache) write(ctx context.Context, path string, args []string) error {
+	entry, ok := c.entry(path, args)
+	if !ok {
+		return c.run(ctx, path, args)
+	}
+	data, err := os.ReadFile(entry)
+	if err != nil {
+		if err := c.run(ctx, path, args); err != nil {
+			return err
+		}
+		keep(path, entry)
+		if data, err = os.ReadFile(entry); err != nil {
+			return nil // a cache that cannot be written only costs time
+		}
+	}
+	os.Chtimes(entry, time.Now(), time.Now()) // .ci/test removes files that are no longer used
+	return os.WriteFile(path, data, 0o644)
+}
+
+func (c cache) run(ctx context.Context, path string, args []string) error {
+	args = append([]string{"-nostdin", "-v", "error", "-y"}, args...)
+	if said, err := exec.CommandContext(ctx, c.program, append(args, path)...).CombinedOutput(); err != nil {
+		return fmt.Errorf("ffmpeg: %w: %s", err, bytes.TrimSpace(said))
+	}
+	return nil
+}
+
+// indirect matches arguments that make FFmpeg use more than the files that are arguments themselves:
+// lists of files, addresses, a second pass, and paths in filters and options.
+var indirect = regexp.MustCompile(`^concat(:|$)|^(hls|dash|segment|tee|-pass)$|\.(m3u8|ffconcat|idx)$|://|(^|[=:|'])(/[\w.-]+/|[A-Z]:\\|testdata/)`)
+
+// entry returns where the result of a call is kept, or false if the call may depend on something unknown.
+func (c cache) entry(path string, args []string) (string, bool) {
+	if c.dir == "" {
+		return "", false
+	}
+
+	key := sha256.New()
+	fmt.Fprintf(key, "%q %q", c.version, filepath.Ext(path))
+	for _, arg := range args {
+		info, err := os.Stat(arg)
+		isFile := err == nil && info.Mode().IsRegular() && info.Size() <= maxSize
+		if isFile {
+			data, err := os.ReadFile(arg)
+			if err != nil {
+				return "", false
+			}
+			arg = filepath.Base(arg) // an attachment keeps its name
+			fmt.Fprintf(key, " %x", sha256.Sum256(data))
+		}
+		if indirect.MatchString(arg) {
+			return "", false
+		}
+		fmt.Fprintf(key, " %q", arg)
+	}
+	return filepath.Join(c.dir, fmt.Sprintf("%x%s", key.Sum(nil), filepath.Ext(path))), true
+}
+
+// keep copies a file to its entry if it can. Other processes see all of it or nothing, also after a power cut. If two
+// make the same file, the first wins: containers have random ids, and equal calls must give equal bytes.
+func keep(path, entry string) {
+	if info, err := os.Stat(path); err != nil || info.Size() > maxSize {
+		return
+	}
+	data, err := os.ReadFile(path)
+	if errors.Join(err, os.MkdirAll(filepath.Dir(entry), 0o777)) != nil {
+		return
+	}
+
+	part, err := os.CreateTemp(filepath.Dir(entry), "part-")
+	if err != nil {
+		return
+	}
+	defer os.Remove(part.Name())
+	_, err = part.Write(data)
+	if errors.Join(err, part.Sync(), part.Close()) == nil {
+		os.Link(part.Name(), entry)
+	}
+}
