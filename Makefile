@@ -77,26 +77,34 @@ test: ## run the quick tests; they need only Go and FFmpeg
 
 TOOLS = ffmpeg chromium compiler checkers network proxy filesystems davtools shelltools prometheus vlc
 
+# The groups of .ci/packages. PARTS selects some of the parts of a target.
+GROUPS    = conversion browser chaos mesh other
+CI_PARTS  = lint $(GROUPS)
+ALL_PARTS = $(GROUPS) versions race load
+test-ci:  PARTS ?= $(CI_PARTS)
+test-all: PARTS ?= $(ALL_PARTS)
+check_parts = $(if $(and $(PARTS),$(if $(filter-out $(1),$(PARTS)),,known)),,$(error PARTS is "$(PARTS)"; choose from: $(1)))
+chosen_groups = $(filter $(GROUPS),$(PARTS))
+
 # Lint needs few of the tools, so a fresh machine installs the others while it runs.
-test-ci: ## run what .ci/run adds to make test: linters, the race detector, upgrades, real clients, Chromium and conversions
+test-ci: ## run what .ci/run adds to make test: the linters and the slow tests (PARTS='lint conversion browser chaos mesh other' selects parts)
+	$(call check_parts,$(CI_PARTS))
 	@.ci/install go pagetools
-	@.ci/install $(TOOLS) & installed=$$!; \
-	$(MAKE) --no-print-directory lint vet-others; linted=$$?; \
+	@.ci/install $(if $(chosen_groups),$(TOOLS)) & installed=$$!; \
+	$(if $(filter lint,$(PARTS)),$(MAKE) --no-print-directory lint vet-others,true); linted=$$?; \
 	wait $$installed && exit $$linted
-	@GO='$(GO)' .ci/test ci
+	$(if $(chosen_groups),@GO='$(GO)' .ci/test ci $(chosen_groups))
 
-ALL_PARTS = conversion versions browser other race chaos
-PARTS ?= $(ALL_PARTS)
-
-test-all: ## run the long tests too, with a new seed (PARTS='conversion versions browser other race chaos' selects parts)
-	$(if $(filter-out $(ALL_PARTS),$(PARTS)),$(error PARTS is "$(PARTS)"; choose from: $(ALL_PARTS)))
+test-all: ## run every test, with a new seed (PARTS='conversion browser chaos mesh other versions race load' selects parts)
+	$(call check_parts,$(ALL_PARTS))
 	@.ci/install go pagetools $(TOOLS) $(if $(filter other,$(PARTS)),clients) $(if $(filter browser,$(PARTS)),browsers) \
 		$(if $(filter versions,$(PARTS)),ffmpegs)
 	@GO='$(GO)' .ci/test all $(PARTS)
+	$(if $(filter chaos,$(PARTS)),@$(MAKE) --no-print-directory gossip ARGS='-nodes 100')
 
 check: lint test ## run the linters and the quick tests
 
-lint: ## check formatting and line width, and run vet, staticcheck, deadcode, tsc and eslint
+lint: ## check formatting and line width, and run vet, staticcheck, deadcode, actionlint, tsc and eslint
 	@.ci/install go pagetools
 	@unformatted=$$(find . -path './.*' -prune -o -name '*.go' -print | xargs "$$($(GO) env GOROOT)/bin/gofmt" -l); \
 	if [ -n "$$unformatted" ]; then echo "gofmt would change:" $$unformatted >&2; exit 1; fi
@@ -104,6 +112,7 @@ lint: ## check formatting and line width, and run vet, staticcheck, deadcode, ts
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 	@$(MAKE) --no-print-directory unused
+	$(GO) tool -modfile=.ci/actionlint.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yml
 	.ci/node_modules/.bin/tsc -p web --incremental --tsBuildInfoFile .cache/tsc.json
 	.ci/node_modules/.bin/eslint -c .ci/eslint.config.js --cache --cache-strategy content --cache-location .cache/eslint.json web/assets/js
 

@@ -22,8 +22,8 @@ const simCopies = 3
 
 func newSimulation() simulation {
 	s := simulation{chunks: 100_000}
-	if suite.All() && !raceEnabled {
-		s.chunks = 1_000_000
+	if !raceEnabled {
+		s.chunks = suite.Size(100_000, 1_000_000)
 	}
 	s.nodes = someNodes(1000, func(i int, h *blobs.Holder) {
 		h.Weight = 4e12 * float64(2+i%4) / 2

@@ -96,14 +96,12 @@ func (s *stormyHome) mend() {
 
 func inStormyHomes(t *testing.T, test func(t *testing.T, s *stormyHome)) {
 	t.Parallel()
-	seed, homes := suite.Seed(t), uint64(2)
-	if suite.All() {
-		homes = 40
-	} else if !suite.Quick() {
-		homes = 4
-	}
-	for i := range homes {
+	seed := suite.Seed(t)
+	for i := range suite.Size[uint64](4, 40) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			if i >= 2 {
+				suite.Slow(t)
+			}
 			inHome(t, func(t *testing.T, h *home) {
 				test(t, newStormyHome(h, rand.New(rand.NewPCG(seed, i)), []int{3, 5, 2, 4}[i%4]))
 			})

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [conversion, versions, browser, other, race, chaos]
+        part: [conversion, browser, chaos, mesh, other, versions, race, load]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -143,19 +143,21 @@ func torn(t *testing.T, dir string) (n int) {
 }
 
 func TestKilledAtAnyMomentNothingAcknowledgedIsLost(t *testing.T) {
-	kills := 60
-	switch {
-	case suite.All():
-		kills = 1000
-	case suite.Quick():
-		kills = 20
-	}
+	t.Run("a few times", func(t *testing.T) { killWriters(t, 20) })
+	t.Run("often", func(t *testing.T) {
+		suite.Slow(t)
+		killWriters(t, suite.Size(40, 1000))
+	})
+}
+
+func killWriters(t *testing.T, kills int) {
+	seed := suite.Rand(t).Uint64()
 	var total, begun int
 	var mu sync.Mutex // guards total and begun
 	var wg sync.WaitGroup
 	const lanes = 2
 	for lane := range uint64(lanes) {
-		random := mathrand.New(mathrand.NewPCG(suite.Seed(t), lane))
+		random := mathrand.New(mathrand.NewPCG(seed, lane))
 		wg.Go(func() {
 			dir := filepath.Join(t.TempDir(), "blobs")
 			for i := range kills / lanes {

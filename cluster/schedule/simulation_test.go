@@ -44,10 +44,8 @@ func TestSpeedUp(t *testing.T) {
 
 func TestSimulationDeadNodeCostsOnlyItsTasks(t *testing.T) {
 	suite.Slow(t)
-	for _, row := range []struct{ nodes, dies int }{{4, 1}, {64, 8}} {
-		if row.nodes > 4 && !suite.All() {
-			continue
-		}
+	type mesh struct{ nodes, dies int }
+	for _, row := range suite.Size([]mesh{{4, 1}}, []mesh{{4, 1}, {64, 8}}) {
 		_, rest := filmOn(t, row.nodes-row.dies, pieces, nil)
 		_, all := filmOn(t, row.nodes, pieces, nil)
 		s, took := filmOn(t, row.nodes, pieces, func(s *simulation) {

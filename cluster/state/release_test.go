@@ -113,10 +113,7 @@ func TestReleaseBeforeLastReachesTheSameState(t *testing.T) {
 func compareRelease(t *testing.T, commit string, level int) {
 	t.Helper()
 	smallBlocks(t)
-	program, r, logs := buildRelease(t, commit), suite.Rand(t), 5
-	if suite.All() {
-		logs = 100
-	}
+	program, r, logs := buildRelease(t, commit), suite.Rand(t), suite.Size(5, 100)
 	if level == lastLevel { // the levels of older fields are released, and cannot change
 		compareFields(t, program, level)
 	}

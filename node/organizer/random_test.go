@@ -20,10 +20,7 @@ import (
 func TestCatalogEqualsFullPassAndSharesNeverGrowByThemselves(t *testing.T) {
 	suite.Slow(t)
 	const rounds = 60
-	stories, seeds := 5, suite.Rand(t)
-	if suite.All() {
-		stories = 40
-	}
+	stories, seeds := suite.Size(5, 40), suite.Rand(t)
 	for range stories {
 		seed := seeds.Uint64()
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

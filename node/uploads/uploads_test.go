@@ -398,10 +398,7 @@ func TestRecordsExpire(t *testing.T) {
 // them, as clients do: ask for the offset, send from it.
 func TestUploadsContinueWhateverHappens(t *testing.T) {
 	suite.Slow(t)
-	seeds := 2
-	if suite.All() {
-		seeds = 30
-	}
+	seeds := suite.Size(2, 30)
 	data := blobstest.Bytes(4*chunk+99, 2)
 	for dealt := suite.Rand(t); seeds > 0; seeds-- {
 		seed := dealt.Uint64()

@@ -54,9 +54,10 @@ func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	inputs := matrixInputs(t)
 	t.Run("from", func(t *testing.T) {
 		for _, in := range inputs {
-			to := spec.Formats()
-			if !suite.All() && !*updateMatrix {
-				to = slices.DeleteFunc(to, func(f spec.Format) bool { return f.Name != fixedMatrix[in.name] })
+			fixed := slices.DeleteFunc(spec.Formats(), func(f spec.Format) bool { return f.Name != fixedMatrix[in.name] })
+			to := suite.Size(fixed, spec.Formats())
+			if *updateMatrix {
+				to = spec.Formats()
 			}
 			if len(to) == 0 {
 				continue

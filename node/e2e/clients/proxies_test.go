@@ -57,8 +57,22 @@ func caddy(t *testing.T, addr string, nodes []string) {
 // Caddy, set up as examples/deploy says, while people read and write who try nothing
 // twice.
 func TestProxyHidesAnUpgrade(t *testing.T) {
-	suite.Slow(t)
-	suite.Tool(t, "nginx")
+	t.Run("nginx", func(t *testing.T) {
+		suite.Tool(t, "nginx")
+		upgradeBehind(t, func(t *testing.T, addr string, nodes []string) {
+			config := deployed(t, "nginx.conf", nodes)
+			e2e.Nginx(t, addr, regexp.MustCompile(`(?s)location / \{.*?\n    \}`).FindString(config), upstream.FindString(config))
+		})
+	})
+	t.Run("caddy", func(t *testing.T) {
+		suite.Long(t)
+		upgradeBehind(t, caddy)
+	})
+}
+
+var upstream = regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`)
+
+func upgradeBehind(t *testing.T, startProxy func(t *testing.T, addr string, nodes []string)) {
 	nodes := []string{nodetest.ReserveAddr(t), nodetest.ReserveAddr(t), nodetest.ReserveAddr(t)}
 	m := nodetest.New(t, 3, func(i int, cfg *node.Config) { cfg.HTTP, cfg.Gossip = nodes[i], nodetest.ReserveAddr(t) }) // as machines keep their addresses
 	m.WaitVotes()
@@ -67,51 +81,44 @@ func TestProxyHidesAnUpgrade(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.ReserveAddr(t)}
-	e2e.Nginx(t, front["nginx"], regexp.MustCompile(`(?s)location / \{.*?\n    \}`).FindString(config), regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`).FindString(config))
-	if suite.All() {
-		front["caddy"] = nodetest.ReserveAddr(t)
-		caddy(t, front["caddy"], nodes)
-	}
+	addr := nodetest.ReserveAddr(t)
+	startProxy(t, addr, nodes)
 
 	ctx, stop := context.WithCancel(t.Context())
 	var people sync.WaitGroup
 	defer people.Wait()
 	defer stop()
 	var done atomic.Int64
-	for proxy, addr := range front {
-		for what, ask := range map[string]func(c *httpapi.Client) error{
-			"list":  func(c *httpapi.Client) error { _, err := c.Media(ctx, httpapi.MediaQuery{}); return err },
-			"share": func(c *httpapi.Client) error { _, err := c.Share(ctx, "song.wav", 5); return err },
-		} {
-			visitor := &httpapi.Client{Base: "http://" + addr, Token: ana.Token}
-			people.Go(func() {
-				for ctx.Err() == nil {
-					if err := ask(visitor); err != nil && ctx.Err() == nil {
-						t.Errorf("%s by %s: %v", what, proxy, err)
-					}
-					done.Add(1)
-					select {
-					case <-ctx.Done():
-					case <-time.After(10 * time.Millisecond): // a visitor, no benchmark
-					}
+	for what, ask := range map[string]func(c *httpapi.Client) error{
+		"list":  func(c *httpapi.Client) error { _, err := c.Media(ctx, httpapi.MediaQuery{}); return err },
+		"share": func(c *httpapi.Client) error { _, err := c.Share(ctx, "song.wav", 5); return err },
+	} {
+		visitor := &httpapi.Client{Base: "http://" + addr, Token: ana.Token}
+		people.Go(func() {
+			for ctx.Err() == nil {
+				if err := ask(visitor); err != nil && ctx.Err() == nil {
+					t.Errorf("%s: %v", what, err)
 				}
-			})
-		}
+				done.Add(1)
+				select {
+				case <-ctx.Done():
+				case <-time.After(10 * time.Millisecond): // a visitor, no benchmark
+				}
+			}
+		})
 	}
 	for i := range m.Len() {
 		m.Node(i).Stop()
 		m.Node(i).Restart()
 		m.WaitVotes()
-		for proxy, addr := range front { // an upgrade takes longer than nginx leaves a node out
-			nodetest.Eventually(t, proxy+" sends people to the node again", func() error {
-				v, err := (&httpapi.Client{Base: "http://" + addr}).Version(ctx)
-				if err == nil && v.Node != m.Node(i).Self().Name {
-					err = errors.New("only to others")
-				}
-				return err
-			})
-		}
+		// An upgrade takes longer than nginx leaves a node out.
+		nodetest.Eventually(t, "the proxy sends people to the node again", func() error {
+			v, err := (&httpapi.Client{Base: "http://" + addr}).Version(ctx)
+			if err == nil && v.Node != m.Node(i).Self().Name {
+				err = errors.New("only to others")
+			}
+			return err
+		})
 	}
 	t.Logf("%d requests", done.Load())
 }
@@ -129,23 +136,27 @@ func TestProxyPassesConvertOnlyNodes(t *testing.T) {
 	}
 	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.ReserveAddr(t), "nginx of the manual": nodetest.ReserveAddr(t)}
 	locations := regexp.MustCompile(`(?s)location [^{]*\{.*?\}`).FindAllString(config, -1)
-	e2e.Nginx(t, front["nginx"], strings.Join(locations, "\n"), regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`).FindString(config))
+	e2e.Nginx(t, front["nginx"], strings.Join(locations, "\n"), upstream.FindString(config))
 	block := regexp.MustCompile("(?s)```nginx\n(.*?)```").FindSubmatch(manual)[1]
 	e2e.Nginx(t, front["nginx of the manual"], strings.ReplaceAll(string(block), "127.0.0.1:8000", addr))
-	if suite.All() {
-		front["caddy"] = nodetest.ReserveAddr(t)
-		caddy(t, front["caddy"], nodes)
-	}
 	own, err := wire.Certificate(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for proxy, addr := range front {
-		tunnel, err := wire.Dial(t.Context(), nil, "http://"+addr, own)
+	open := func(t *testing.T, proxy string) {
+		tunnel, err := wire.Dial(t.Context(), nil, "http://"+proxy, own)
 		if err != nil {
-			t.Errorf("through %s: %v", proxy, err)
-			continue
+			t.Fatal(err)
 		}
 		tunnel.Close()
 	}
+	for name, proxy := range front {
+		t.Run(name, func(t *testing.T) { open(t, proxy) })
+	}
+	t.Run("caddy", func(t *testing.T) {
+		suite.Long(t)
+		proxy := nodetest.ReserveAddr(t)
+		caddy(t, proxy, nodes)
+		open(t, proxy)
+	})
 }

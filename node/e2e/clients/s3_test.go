@@ -45,14 +45,13 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		e2e.WriteOld(t, filepath.Join(here, "notes", strings.Repeat("x", i+1)+".txt"), bytes.Repeat([]byte{byte(i)}, i+1))
 	}
 	// with is a program with the key of the app.
-	with := func(program string, args ...string) string {
+	with := func(t *testing.T, program string, args ...string) string {
 		t.Helper()
 		env := []string{"-u", "AWS_CA_BUNDLE", "AWS_EC2_METADATA_DISABLED=true",
 			"AWS_ACCESS_KEY_ID=" + made.ID, "AWS_SECRET_ACCESS_KEY=" + made.Password, "AWS_DEFAULT_REGION=us-east-1", "AWS_MAX_ATTEMPTS=10", "RESTIC_PASSWORD=secret", program,
 		}
 		return run(t, home, "", "env", append(env, args...)...)
 	}
-	has := func(program string) bool { return suite.All() && suite.Tool(t, program) != "" }
 	backs := t.TempDir()
 	back := func(program string) string { return filepath.Join(backs, program) }
 
@@ -63,20 +62,22 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		<-dying
 		m.Node(2).Kill()
 	}()
-	with("rclone", append([]string{"sync", here, ":s3:rclone", "--retries", "10"}, remote...)...)
+	with(t, "rclone", append([]string{"sync", here, ":s3:rclone", "--retries", "10"}, remote...)...)
 	<-done
-	with("rclone", append([]string{"check", here, ":s3:rclone", "--download"}, remote...)...)
-	if again := with("rclone", append([]string{"sync", here, ":s3:rclone", "-v"}, remote...)...); strings.Contains(again, "Copied (") {
+	with(t, "rclone", append([]string{"check", here, ":s3:rclone", "--download"}, remote...)...)
+	if again := with(t, "rclone", append([]string{"sync", here, ":s3:rclone", "-v"}, remote...)...); strings.Contains(again, "Copied (") {
 		t.Errorf("what was there is sent again: %s", again)
 	}
 	if song, err := ana.Info(t.Context(), "1.wav"); err != nil || song.Duration != 3 {
 		t.Errorf("the song is %+v, %v, want Duration 3", song, err)
 	}
 
-	if has("restic") {
+	t.Run("restic", func(t *testing.T) {
+		suite.Long(t)
+		suite.Tool(t, "restic")
 		restic := func(args ...string) {
 			t.Helper()
-			with("restic", append([]string{"-r", "s3:" + server + "/library/restic/home"}, args...)...)
+			with(t, "restic", append([]string{"-r", "s3:" + server + "/library/restic/home"}, args...)...)
 		}
 		restic("init")
 		restic("backup", here)
@@ -84,12 +85,14 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		restic("restore", "latest", "--target", back("restic"))
 		run(t, home, "", "diff", "-r", here, filepath.Join(back("restic"), here))
 		restic("forget", "latest", "--keep-last", "1", "--prune")
-	}
-	if has("s3cmd") {
+	})
+	t.Run("s3cmd", func(t *testing.T) {
+		suite.Long(t)
+		suite.Tool(t, "s3cmd")
 		address := strings.TrimPrefix(server, "http://") // with a path behind it, its signatures are wrong
 		s3cmd := func(args ...string) string {
 			t.Helper()
-			return with("s3cmd", append([]string{"--access_key", made.ID, "--secret_key", made.Password, "--host", address, "--host-bucket", address, "--no-ssl"}, args...)...)
+			return with(t, "s3cmd", append([]string{"--access_key", made.ID, "--secret_key", made.Password, "--host", address, "--host-bucket", address, "--no-ssl"}, args...)...)
 		}
 		s3cmd("sync", here+"/", "s3://library/s3cmd/home/")
 		if again := s3cmd("sync", here+"/", "s3://library/s3cmd/home/"); strings.Contains(again, "upload:") {
@@ -101,11 +104,13 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		if left := s3cmd("ls", "s3://library/s3cmd/home/"); left != "" {
 			t.Errorf("something is left: %s, want none", left)
 		}
-	}
-	if has("aws") {
+	})
+	t.Run("aws", func(t *testing.T) {
+		suite.Long(t)
+		suite.Tool(t, "aws")
 		aws := func(args ...string) string {
 			t.Helper()
-			return with("aws", append([]string{"--endpoint-url", server + "/s3", "s3"}, args...)...)
+			return with(t, "aws", append([]string{"--endpoint-url", server + "/s3", "s3"}, args...)...)
 		}
 		aws("mb", "s3://aws")
 		aws("sync", here, "s3://aws/one")
@@ -116,5 +121,5 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		aws("sync", "s3://aws/two", back("aws"))
 		run(t, home, "", "diff", "-r", here, back("aws"))
 		aws("rb", "--force", "s3://aws")
-	}
+	})
 }

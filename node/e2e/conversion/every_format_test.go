@@ -56,11 +56,9 @@ func TestConversionToEveryFormatAcrossProcesses(t *testing.T) {
 		if !bytes.Equal(download(item.ID), data) {
 			t.Errorf("%s has other bytes on the third node", name)
 		}
-		for i, format := range testmedia.Formats {
-			if !suite.All() && format != "mp3" && format != "mkv" {
-				continue
-			}
-			if name == "film.mp4" || i < slices.Index(testmedia.Formats, "mp4") { // audio formats come first
+		audioFormats := testmedia.Formats[:slices.Index(testmedia.Formats, "mp4")]
+		for _, format := range suite.Size([]string{"mp3", "mkv"}, testmedia.Formats) {
+			if name == "film.mp4" || slices.Contains(audioFormats, format) {
 				asked, err := first.Convert(ctx, api.ConvertRequest{InputFile: name, OutputFormat: format})
 				must(err)
 				ids = append(ids, asked.JobID)

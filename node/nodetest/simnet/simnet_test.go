@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"malla/node/nodetest/suite"
+
 	"golang.org/x/net/nettest"
 )
 
@@ -126,6 +128,7 @@ func TestLockedOutNamesTheMutexThatStopsTheClock(t *testing.T) {
 func TestRunPassesASkipOn(t *testing.T) {
 	wentOn := false
 	t.Run("skipped", func(t *testing.T) {
+		t.Attr(suite.SkipAttribute, "true")
 		Run(t, func(*testing.T) {})
 		Run(t, func(t *testing.T) { t.Skip("on purpose") })
 		wentOn = true

@@ -14,46 +14,71 @@ import (
 	"testing"
 )
 
-// All reports whether the long tests and all rows of long tables should run.
-func All() bool { return os.Getenv("MALLA_TEST_ALL") != "" }
+type set int
+
+const (
+	quick set = iota
+	slow
+	long
+)
 
 func inCI() bool { return os.Getenv("MALLA_TEST_CI") != "" }
 
-// Quick reports whether only the quick tests should run. Whoever selects tests with -run also gets
-// the slow ones. TestMain must parse the flags first.
-func Quick() bool { return !inCI() && !All() && flag.Lookup("test.run").Value.String() == "" }
+// chosen returns the largest set that runs. Without a variable, tests that are named with -run always do.
+func chosen() set {
+	switch {
+	case os.Getenv("MALLA_TEST_ALL") != "":
+		return long
+	case inCI():
+		return slow
+	case flag.Lookup("test.run").Value.String() != "":
+		return long
+	}
+	return quick
+}
 
-// Slow skips the test if [Quick] is true.
+// Slow marks a test that .ci/run adds to the quick ones.
 func Slow(t testing.TB) {
 	t.Helper()
-	if Quick() {
-		t.Skip("runs in .ci/run, or with MALLA_TEST_CI=1") // node/tools/testreport knows the messages of this package
+	if chosen() < slow {
+		Skip(t, "runs in .ci/run, or with MALLA_TEST_CI=1")
 	}
 }
 
-// Long skips the test unless [All] is true.
+// Long marks a test that only `make test-all` runs.
 func Long(t testing.TB) {
 	t.Helper()
-	if !All() {
-		t.Skip("runs in make test-all, or with MALLA_TEST_ALL=1")
+	if chosen() < long {
+		Skip(t, "runs in make test-all, or with MALLA_TEST_ALL=1")
 	}
 }
 
-// LongExcept is like [Long] for the subtests of a table, but keeps those with the given names, as
-// `go test -v` prints them.
-func LongExcept(t testing.TB, fixed ...string) {
+// LongExcept is like [Long] for the subtests of a table, but keeps those with the given names.
+func LongExcept(t testing.TB, kept ...string) {
 	t.Helper()
-	if !slices.ContainsFunc(fixed, func(row string) bool { return strings.HasSuffix(t.Name(), "/"+row) }) {
+	isThis := func(row string) bool { return strings.HasSuffix(t.Name(), "/"+strings.ReplaceAll(row, " ", "_")) }
+	if !slices.ContainsFunc(kept, isThis) {
 		Long(t)
 	}
 }
 
-// Rows returns the first n rows of a table without subtests, or all of them if [All] is true.
-func Rows[T any](n int, rows []T) []T {
-	if All() {
-		return rows
+// Size returns how much work a test does, such as its number of random cases: large beside the long
+// tests, and otherwise usual. TestMain must parse the flags first.
+func Size[T any](usual, large T) T {
+	if chosen() == long {
+		return large
 	}
-	return rows[:n]
+	return usual
+}
+
+// SkipAttribute is the attribute of tests that called [Skip].
+const SkipAttribute = "expected-skip"
+
+// Skip skips a test on any machine alike, so the report does not list it among those that this one cannot run.
+func Skip(t testing.TB, why string) {
+	t.Helper()
+	t.Attr(SkipAttribute, "true")
+	t.Skip(why)
 }
 
 // Seed returns MALLA_TEST_SEED, or 1 if that is not set.
@@ -78,3 +103,6 @@ func Rand(t testing.TB) *rand.Rand {
 	name.Write([]byte(t.Name()))
 	return rand.New(rand.NewPCG(Seed(t), name.Sum64()))
 }
+
+// Rows is temporary.
+func Rows[T any](n int, rows []T) []T { return Size(rows[:n], rows) }

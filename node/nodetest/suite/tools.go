@@ -25,10 +25,10 @@ func Missing(t testing.TB, tool string) {
 // [Slow], so that the quick tests are the same on every machine.
 func Tool(t testing.TB, names ...string) string {
 	t.Helper()
+	Slow(t)
 	for _, name := range names {
 		for _, dir := range []string{"", filepath.Join(Root, ".cache/tools/bin"), "/usr/sbin"} {
 			if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil {
-				Slow(t)
 				return path
 			}
 		}
@@ -47,11 +47,11 @@ func Chromium(t testing.TB) string {
 // NodeModule is like [Tool] for a file or folder of a package in .ci/package.json, and for Node.js.
 func NodeModule(t testing.TB, name string) string {
 	t.Helper()
+	Tool(t, "node")
 	path := filepath.Join(Root, ".ci/node_modules", name)
 	if _, err := os.Stat(path); err != nil {
 		Missing(t, name+" from npm")
 	}
-	Tool(t, "node")
 	return path
 }
 

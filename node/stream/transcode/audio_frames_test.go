@@ -70,24 +70,24 @@ func TestFramesOfStretchesFollowOnEachOther(t *testing.T) {
 		{"apple.flac", "flac", 44100, 128, transcode.AACFrames, []int64{4, 5, 8, 11}, 12},
 		{"apple.mp3", "libmp3lame", 22050, 32, transcode.AACFrames, []int64{4, 5, 8, 11}, 12},
 	} {
-		if row.codec != "libmp3lame" && !suite.All() {
-			continue
-		}
-		in := ffmpegtest.Make(t, row.name, ffmpegtest.With(voices(row.hertz, 6), "-c:a", row.codec)...)
-		end := row.ends[len(row.ends)-1]
-		whole := samples(t, row.format, press(t, r, in, row.format, row.kbits, end))
-		pieces := samples(t, row.format, press(t, r, in, row.format, row.kbits, row.ends...))
-		if len(whole) != len(pieces) || len(whole) < int((end-1)*row.format.Samples()) {
-			t.Fatalf("%s: %d and %d samples", row.name, len(whole), len(pieces))
-		}
-		var heard, other float64
-		for i := range whole {
-			heard += math.Pow(float64(whole[i]), 2)
-			other += math.Pow(float64(whole[i])-float64(pieces[i]), 2)
-		}
-		if ratio := 10 * math.Log10(heard/(other+1)); ratio < row.least {
-			t.Errorf("%s: the pieces are %.1f dB beside the whole, want at least %v", row.name, ratio, row.least)
-		}
+		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "song.mp3", "apple.mp3")
+			in := ffmpegtest.Make(t, row.name, ffmpegtest.With(voices(row.hertz, 6), "-c:a", row.codec)...)
+			end := row.ends[len(row.ends)-1]
+			whole := samples(t, row.format, press(t, r, in, row.format, row.kbits, end))
+			pieces := samples(t, row.format, press(t, r, in, row.format, row.kbits, row.ends...))
+			if len(whole) != len(pieces) || len(whole) < int((end-1)*row.format.Samples()) {
+				t.Fatalf("%s: %d and %d samples", row.name, len(whole), len(pieces))
+			}
+			var heard, other float64
+			for i := range whole {
+				heard += math.Pow(float64(whole[i]), 2)
+				other += math.Pow(float64(whole[i])-float64(pieces[i]), 2)
+			}
+			if ratio := 10 * math.Log10(heard/(other+1)); ratio < row.least {
+				t.Errorf("%s: the pieces are %.1f dB beside the whole, want at least %v", row.name, ratio, row.least)
+			}
+		})
 	}
 }
 

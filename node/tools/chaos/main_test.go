@@ -8,14 +8,12 @@ import (
 	"testing"
 
 	"malla/node/nodetest/netns"
-	"malla/node/nodetest/suite"
 )
 
 func TestMain(m *testing.M) {
-	if flag.Parse(); !suite.Quick() {
-		if err := fetchReleases(context.Background()); err != nil {
-			fmt.Fprintln(os.Stderr, "the upgrade test will lack", err) // no other test needs that
-		}
+	flag.Parse()
+	if err := fetchReleases(context.Background()); err != nil {
+		fmt.Fprintln(os.Stderr, "the upgrade test will lack", err) // no other test needs that
 	}
 	os.Exit(netns.Run(m.Run))
 }

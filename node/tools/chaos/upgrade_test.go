@@ -33,11 +33,7 @@ const (
 // fetchReleases has the modules here of which they are built: the network that the tests
 // have for themselves leads nowhere.
 func fetchReleases(ctx context.Context) error {
-	commits := []string{first}
-	if suite.All() {
-		commits = append(commits, flat, previous, ruleless, unproven, latest)
-	}
-	for _, commit := range commits {
+	for _, commit := range suite.Size([]string{first}, []string{first, flat, previous, ruleless, unproven, latest}) {
 		if err := fetchRelease(ctx, commit); err != nil {
 			return err
 		}

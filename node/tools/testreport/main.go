@@ -1,6 +1,6 @@
 // Testreport reads the output of `go test -json` for .ci/test. It shows each package as it ends, with
-// its failures. At the end it prints a count, why tests were skipped, and the commands that repeat the
-// failures. It writes the list of tests that ran to the file in its argument.
+// its CPU time or its failures. At the end it prints a count, why tests were skipped, and the commands that
+// repeat the failures. It writes the list of tests that ran to the file in its argument.
 //
 // It exits with 1 if anything failed, or if no test ran.
 package main
@@ -12,16 +12,20 @@ import (
 )
 
 func main() {
-	complete := flag.String("complete", "", "a `pattern` for the directories in which no test may be left entirely to make test-all")
-	long := flag.String("long", "", "the `output` of longtests, which must have every test that leaves something to make test-all")
+	table := flag.String("budgets", "", "the `table` of packages, whose rows begin with a directory and end with its budget in CPU seconds")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: go test -json ./... | testreport [-complete PATTERN] [-long OUTPUT] LIST")
+		fmt.Fprintln(os.Stderr, "usage: go test -json ./... | testreport [-budgets TABLE] LIST")
 		os.Exit(2)
 	}
-	r := newReport(os.Stdout, *complete)
-	r.longTests = *long
-	err := r.read(os.Stdin)
+	budgets, err := parseBudgets(*table)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "testreport:", err)
+		os.Exit(2)
+	}
+
+	r := newReport(os.Stdout, budgets)
+	err = r.read(os.Stdin)
 	if err == nil {
 		err = os.WriteFile(flag.Arg(0), []byte(r.list()), 0o666)
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,36 +9,40 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"malla/node/nodetest/suite"
 )
 
 // An event is a line of `go test -json`. The action "command" comes from .ci/test, and its output is
 // the command that repeats the tests that follow.
 type event struct {
 	Action, Package, Test, Output string
+	Key                           string  // of an attribute
 	Elapsed                       float64 // seconds
 }
 
 // A run is a package that has not ended.
 type run struct {
-	output map[string][]byte // by test, until it passes or is skipped; "" is the package itself
-	failed []string
-	passed []string
-	long   []string // tests that were left to make test-all, entirely or in part
+	output   map[string][]byte // by test, until it passes or is skipped; "" is the package itself
+	failed   []string
+	passed   int
+	expected map[string]bool // tests whose skip is no news
+	cpu      float64         // seconds
 }
 
 type report struct {
-	out       io.Writer
-	command   string
-	idle      bool            // the command has not run a test, nor failed
-	complete  *regexp.Regexp  // see the flag
-	longTests string          // likewise; empty: not checked
-	running   map[string]*run // by directory
+	out     io.Writer
+	budgets budgets
+	command string
+	idle    bool            // the command has not run a test, nor failed
+	running map[string]*run // by directory
+	total   cost
 
-	ran, skipped, uncovered, unlisted, repeat []string
+	ran, skipped, repeat []string
 }
 
-func newReport(out io.Writer, complete string) *report {
-	return &report{out: out, command: "go test", complete: regexp.MustCompile(`^\./(` + complete + `)$`), running: map[string]*run{}}
+func newReport(out io.Writer, b budgets) *report {
+	return &report{out: out, budgets: b, command: "go test", running: map[string]*run{}}
 }
 
 func (r *report) read(in io.Reader) error {
@@ -66,7 +69,7 @@ func (r *report) read(in io.Reader) error {
 	return lines.Err()
 }
 
-// endCommand fails a command that ran nothing, because it broke or its pattern is outdated.
+// endCommand fails a command that ran nothing, because it broke.
 func (r *report) endCommand() {
 	if r.idle {
 		r.repeat = append(r.repeat, r.command+" ... # ran no test")
@@ -76,9 +79,13 @@ func (r *report) endCommand() {
 func (r *report) add(e event) {
 	dir := "." + strings.TrimPrefix(e.Package, "malla")
 	if r.running[dir] == nil {
-		r.running[dir] = &run{output: map[string][]byte{}}
+		r.running[dir] = &run{output: map[string][]byte{}, expected: map[string]bool{}}
 	}
 	switch p := r.running[dir]; {
+	case e.Action == "attr" && e.Key == suite.SkipAttribute:
+		p.expected[e.Test] = true
+	case e.Action == "output" && cpuLine.MatchString(e.Output):
+		fmt.Sscanf(e.Output, "cputime: %f", &p.cpu)
 	case e.Action == "output" && !strings.HasPrefix(e.Output, "=== "):
 		p.output[e.Test] = append(p.output[e.Test], e.Output...)
 	case !slices.Contains([]string{"pass", "fail", "skip"}, e.Action):
@@ -88,7 +95,7 @@ func (r *report) add(e event) {
 		r.ran, p.failed = append(r.ran, dir+" "+e.Test), append(p.failed, e.Test)
 	case e.Action == "pass":
 		r.ran = append(r.ran, dir+" "+e.Test)
-		p.passed = append(p.passed, e.Test)
+		p.passed++
 		delete(p.output, e.Test)
 	default:
 		r.skip(dir, e.Test)
@@ -96,39 +103,33 @@ func (r *report) add(e event) {
 	}
 }
 
-var message = regexp.MustCompile(`(?m)^ +\S+\.go:\d+: (.*)$`)
+var (
+	message = regexp.MustCompile(`(?m)^ +\S+\.go:\d+: (.*)$`)
+	cpuLine = regexp.MustCompile(`^cputime: [\d.]+ s\n`) // from node/tools/cputime
+)
 
 func (r *report) skip(dir, test string) {
 	p := r.running[dir]
-	var why string
+	if p.expected[test] {
+		return
+	}
+	why := "no reason given"
 	for _, m := range message.FindAllSubmatch(p.output[test], -1) {
 		why = string(m[1])
 	}
-	switch { // the first two cases have the words of package suite
-	case strings.HasPrefix(why, "runs in make test-all"):
-		parent, _, _ := strings.Cut(test, "/")
-		p.long = append(p.long, parent)
-	case strings.HasPrefix(why, "runs in .ci/run"), strings.HasSuffix(why, ", which is missing"):
-	case why != "on purpose":
-		r.skipped = append(r.skipped, dir+" "+test+": "+cmp.Or(why, "no reason given"))
-	}
+	r.skipped = append(r.skipped, dir+" "+test+": "+why)
 }
 
 func (r *report) end(dir string, e event) {
 	p := r.running[dir]
 	delete(r.running, dir)
-	r.idle = r.idle && len(p.passed) == 0 && e.Action != "fail"
+	r.idle = r.idle && p.passed == 0 && e.Action != "fail"
+	c := cost{used: p.cpu, budget: r.budgets.of(dir)}
+	r.total.used += c.used
+	r.total.budget += c.budget
 	if e.Action != "fail" {
-		for _, test := range p.long {
-			if r.longTests != "" && !strings.Contains(r.longTests+"\n", "malla"+dir[1:]+" "+test+"\n") {
-				r.unlisted = append(r.unlisted, dir+" "+test)
-			}
-			if r.complete.MatchString(dir) && !hasSubtest(p.passed, test) {
-				r.uncovered = append(r.uncovered, dir+" "+test)
-			}
-		}
-		if len(p.passed) > 0 {
-			fmt.Fprintf(r.out, "ok    %-30s %5d tests %6.1f s\n", dir, len(p.passed), e.Elapsed)
+		if p.passed > 0 {
+			fmt.Fprintf(r.out, "ok    %-26s %5d tests %6.1f s %v\n", dir, p.passed, e.Elapsed, c)
 		}
 		return
 	}
@@ -167,9 +168,7 @@ func (r *report) summarize() bool {
 		}
 	}
 	section("Skipped on this machine", r.skipped)
-	section("FAIL: CI must run at least one row of these tests; use suite.Slow or suite.LongExcept", r.uncovered)
-	section("FAIL: make test-all would miss these tests; call package suite from the test or a function, not from a method", r.unlisted)
 	section("To repeat the failures", r.repeat)
-	fmt.Fprintf(r.out, "\n%d tests ran, %d failed.\n", len(r.ran), len(r.repeat))
-	return len(r.ran) > 0 && len(r.repeat)+len(r.uncovered)+len(r.unlisted) == 0
+	fmt.Fprintf(r.out, "\n%d tests ran, %d failed. They used %s.\n", len(r.ran), len(r.repeat), strings.TrimSpace(r.total.String()))
+	return len(r.ran) > 0 && len(r.repeat) == 0
 }

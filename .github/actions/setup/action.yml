@@ -1,0 +1,20 @@
+name: setup
+description: Installs Go, and restores what an earlier job compiled and generated.
+inputs:
+  part:
+    description: The name of the job's cache. Each part compiles other packages, or with other flags.
+    required: true
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: go.mod
+        cache: false
+    - uses: actions/cache@v4
+      with:
+        path: |
+          ~/.cache/go-build
+          ~/go/pkg/mod
+          .cache/media
+        key: ${{ inputs.part }}-${{ runner.os }}-${{ hashFiles('go.mod', 'go.sum') }}
