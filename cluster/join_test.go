@@ -189,13 +189,26 @@ func TestAnotherSecretIsKeptOut(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
 		nodes := m.up(1)
-		stranger := m.add("stranger")
-		stranger.secret = transport.Generate()
-		stranger.join(nodes[0])
-		m.start(stranger)
+		arrive := func(name string, secret transport.Secret) *node {
+			n := m.add(name)
+			n.secret = secret
+			n.join(nodes[0])
+			m.start(n)
+			// The label is sent in the clear. With a label of its own, a stranger's key would never be checked.
+			if err := n.c.gossip.restart(func() { n.c.gossip.label = nodes[0].c.gossip.label }); err != nil {
+				t.Fatal(err)
+			}
+			return n
+		}
+		stranger := arrive("stranger", transport.Generate())
 		never(t, time.Second, "a stranger gets in", func() bool {
 			return stranger.c.isMeshMember() || len(nodes[0].c.Members()) > 1 || len(stranger.c.Members()) > 1
 		})
+		friend := arrive("friend", m.secret)
+		<-time.After(time.Second) // simulated
+		if got := len(nodes[0].c.Members()); got != 2 || !friend.c.isMeshMember() {
+			t.Errorf("with the secret: got %d members and joined %t, want 2 and true", got, friend.c.isMeshMember())
+		}
 		nodes[0].writes("ana")
 	})
 }

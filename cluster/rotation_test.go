@@ -308,18 +308,13 @@ func TestRotationLocksOutARemovedNode(t *testing.T) {
 		stay[1].c.rotation.mu.Lock() // the next secret is there to be asked for
 		stay[0].rotate(0)
 		next := stay[0].state.View().Rotation().Next
-		if h, err := removed.c.rotation.requestSecrets(t.Context(), stay[0].id(), next); err == nil {
-			t.Errorf("it was given %d characters", len(h.Secret))
+		if h, err := stay[1].c.rotation.requestSecrets(t.Context(), stay[0].id(), next); h.Secret == "" {
+			t.Errorf("a member: got no secret and %v, want the next secret", err)
 		}
-		imposter, err := transport.Listen(transport.Config{Secret: m.secret, NodeID: string(stay[1].id()), Listen: "127.0.0.1:0", Sockets: m.net.sockets("stranger")})
-		if err != nil {
-			t.Fatal(err)
+		if h, err := removed.c.rotation.requestSecrets(t.Context(), stay[0].id(), next); err == nil || !strings.Contains(err.Error(), "status 403") {
+			t.Errorf("the removed node: got %d characters and %v, want status 403", len(h.Secret), err)
 		}
-		defer imposter.Close()
-		imposter.SetResolver(func(string) (string, bool) { return stay[0].link.Addr().String(), true })
-		if status, err := ask(t, imposter, stay[0].id(), pathSecret); err == nil {
-			t.Errorf("an imposter was answered with status %d", status)
-		}
+		m.wantNoImposter(t, stay[1], stay[0], pathSecret)
 		stay[1].c.rotation.mu.Unlock()
 		m.rotated(1, stay...)
 		if keys := stay[0].c.cfg.Secrets.TokenKeys(); len(keys) != 1 {

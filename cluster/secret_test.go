@@ -2,9 +2,11 @@ package cluster
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -31,6 +33,33 @@ func ask(t *testing.T, l *transport.Link, id state.NodeID, path string) (int, er
 	return resp.StatusCode, nil
 }
 
+// wantNoImposter asks a node in the name of a member, with the mesh's first secret. It must answer only if the caller has that member's key.
+func (m *mesh) wantNoImposter(t *testing.T, of, at *node, path string) {
+	t.Helper()
+	askWith := func(key ed25519.PrivateKey) (int, error) {
+		l, err := transport.Listen(transport.Config{
+			Secret: m.secret, NodeID: string(of.id()), Key: key, Listen: "127.0.0.1:0", Sockets: m.net.sockets("stranger"),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		l.SetResolver(func(string) (string, bool) { return at.link.Addr().String(), true })
+		return ask(t, l, at.id(), path)
+	}
+	if status, err := askWith(nil); err == nil {
+		t.Errorf("%s with another key: got status %d, want no answer", path, status)
+	}
+
+	key, err := transport.LoadOrCreateKey(filepath.Join(of.dir, "node-key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if status, err := askWith(key); status != http.StatusOK {
+		t.Errorf("%s with the member's key: got status %d, %v, want 200", path, status, err)
+	}
+}
+
 // TestSecretIsNotSentToARemovedNode: it has the secret still, and runs on.
 func TestSecretIsNotSentToARemovedNode(t *testing.T) {
 	t.Parallel()
@@ -48,6 +77,14 @@ func TestSecretIsNotSentToARemovedNode(t *testing.T) {
 				stays = n
 			}
 		}
+		paths := []string{pathPropose, pathIndex, pathRemove}
+		for _, n := range []*node{leader, stays} {
+			for _, path := range paths {
+				if status, err := ask(t, removed.link, n.id(), path); status != http.StatusOK {
+					t.Errorf("%s at %s before the removal: got status %d, %v, want 200", path, n.name, status, err)
+				}
+			}
+		}
 		removedID := removed.id()
 		removed.mayExit()
 		if err := stays.c.Remove(t.Context(), removedID); err != nil {
@@ -55,9 +92,9 @@ func TestSecretIsNotSentToARemovedNode(t *testing.T) {
 		}
 		for _, n := range []*node{leader, stays} {
 			poll.Until(t, "the removed node is refused", func() error {
-				for _, path := range []string{pathPropose, pathIndex, pathRemove} {
-					if status, err := ask(t, removed.link, n.id(), path); err == nil && status != http.StatusForbidden {
-						return fmt.Errorf("%s answers %s with status %d", n.name, path, status)
+				for _, path := range paths {
+					if status, err := ask(t, removed.link, n.id(), path); status != http.StatusForbidden {
+						return fmt.Errorf("%s at %s: got status %d, %v, want 403", path, n.name, status, err)
 					}
 				}
 				return nil
@@ -79,17 +116,8 @@ func TestSecretIsNotSentToARemovedNode(t *testing.T) {
 
 		// It calls itself by the id of a member.
 		removed.kill()
-		imposter, err := transport.Listen(transport.Config{Secret: m.secret, NodeID: string(stays.id()), Listen: "127.0.0.1:0", Sockets: m.net.sockets("stranger")})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer imposter.Close()
-		imposter.SetResolver(func(string) (string, bool) { return leader.link.Addr().String(), true })
-		for _, path := range []string{pathPropose, pathJoin} {
-			if status, err := ask(t, imposter, leader.id(), path); err == nil {
-				t.Errorf("an imposter was answered with status %d", status)
-			}
-		}
+		m.wantNoImposter(t, stays, leader, pathPropose)
+		m.wantNoImposter(t, stays, leader, pathJoin)
 	})
 }
 

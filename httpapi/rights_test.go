@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net/url"
 	"slices"
@@ -291,12 +292,15 @@ func TestRightsOnEveryWayToASong(t *testing.T) {
 	}
 	name := map[string]string{song: "1.mp3", secret: "2.mp3"}
 	dav := func(method string, header ...string) func(who, id string) bool {
+		body := map[string]string{
+			"PUT": "other sound", "LOCK": `<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>`,
+		}[method]
 		return func(who, id string) bool {
 			for _, at := range []string{"@ana/Sea/", "@ana/"} { // things that are open alone are at the top
 				if who == "ana" {
 					at = "Sea/"
 				}
-				if r.DAV(keys[who], method, at+name[id], "", header...).Status < 300 {
+				if r.DAV(keys[who], method, at+name[id], body, header...).Status < 300 {
 					return true
 				}
 			}
@@ -319,6 +323,26 @@ func TestRightsOnEveryWayToASong(t *testing.T) {
 	}
 	other := func(path, who string) bool { // not with link, since the random token may contain "ID"
 		return r.Do(apitest.Request{Method: "GET", Path: "/w/" + shared[song] + path, As: who}).Status < 300
+	}
+	// change is for requests that would spoil the song. The owner sends them for a spare one, to show that they work.
+	change := func(do func(who, id string) bool) func(who, id string) bool {
+		return func(who, id string) bool {
+			if who != "ana" {
+				return do(who, id)
+			}
+			file := fmt.Sprint(len(name)+1, ".mp3")
+			spare := r.PutAt("ana", "Sea/"+file, "sound of "+file).ID
+			name[spare] = file
+			return do(who, spare)
+		}
+	}
+	// tempFile also shows that a request works, with a temporary file of the owner.
+	tempFile := func(method, path string) func(who, id string) bool {
+		ask := viaAPI(method, path, nil)
+		if !ask("ana", addTempFile(r, "spare.wav").ID) {
+			t.Errorf("%s %s for a temporary file: got a refusal, want a success", method, path)
+		}
+		return ask
 	}
 	const open, whole, own = "ana eve song album list kid viewer", "ana eve", "ana"
 	everybody := strings.Join(people, " ") + " nobody"
@@ -361,24 +385,20 @@ func TestRightsOnEveryWayToASong(t *testing.T) {
 		{"podcasts", "episode", link("/w/TOKEN/episodes/ID.mp3"), everybody, everybody},
 		{"links", "another file", func(who, id string) bool { return other("/media/"+id, who) }, everybody, ""},
 		{"podcasts", "another episode", func(who, id string) bool { return other("/episodes/"+id+".mp3", who) }, everybody, ""},
-		{"WebDAV", "overwrite", func(who, id string) bool { return who != "ana" && dav("PUT")(who, id) }, "", ""},
-		{"WebDAV", "lock", func(who, id string) bool { return who != "ana" && dav("LOCK")(who, id) }, "", ""},
-		{"S3", "delete", func(who, id string) bool { // which says yes to a key that is not there
-			if who != "ana" {
-				r.S3(apps[who], "DELETE", "/Sea/"+name[id], "")
-			}
+		{"WebDAV", "overwrite", change(dav("PUT")), own, own},
+		{"WebDAV", "lock", change(dav("LOCK")), own, own},
+		{"S3", "delete", change(func(who, id string) bool { // which says yes to a key that is not there
+			r.S3(apps[who], "DELETE", "/Sea/"+name[id], "")
 			return !viaAPI("GET", "/media/ID", nil)("ana", id)
-		}, "", ""},
-		{"temporary files", "bytes", viaAPI("GET", "/temp-files/ID", nil), "", ""},
-		{"temporary files", "signed address", viaAPI("POST", "/temp-files/ID/url", nil), "", ""},
-		{"temporary files", "keep", viaAPI("POST", "/temp-files/ID/keep", nil), "", ""},
-		{"temporary files", "delete", viaAPI("DELETE", "/temp-files/ID", nil), "", ""},
+		}), own, own},
+		{"temporary files", "bytes", tempFile("GET", "/temp-files/ID"), "", ""},
+		{"temporary files", "signed address", tempFile("POST", "/temp-files/ID/url"), "", ""},
+		{"temporary files", "keep", tempFile("POST", "/temp-files/ID/keep"), "", ""},
+		{"temporary files", "delete", tempFile("DELETE", "/temp-files/ID"), "", ""},
 		{"uploads", "what ana sends", viaAPI("HEAD", "/files/ID", nil), "", ""},
-		{"WebDAV", "delete", func(who, id string) bool { return who != "ana" && dav("DELETE")(who, id) }, "", ""},
-		{"WebDAV", "move", func(who, id string) bool {
-			return who != "ana" && dav("MOVE", "Destination", "/dav/mine.mp3")(who, id)
-		}, "", ""},
-		{"API", "delete", func(who, id string) bool { return who != "ana" && viaAPI("DELETE", "/media/ID", nil)(who, id) }, "", ""},
+		{"WebDAV", "delete", change(dav("DELETE")), own, own},
+		{"WebDAV", "move", change(dav("MOVE", "Destination", "/dav/mine.mp3")), own, own},
+		{"API", "delete", change(viaAPI("DELETE", "/media/ID", nil)), own, own},
 		{"API", "bytes afterwards", viaAPI("GET", "/media/ID", nil), open, whole},
 	} {
 		seen[row.protocol] = true

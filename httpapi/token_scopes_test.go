@@ -80,8 +80,12 @@ func TestTokensForScripts(t *testing.T) {
 	} {
 		for _, scope := range []string{"read", "upload", "convert", "everything"} {
 			row.what.As = scope
-			if said := r.Do(row.what); (said.Status < 400) != slices.Contains(strings.Fields(row.opens), scope) {
-				t.Errorf("%s %s with a token for %s: %d %s", row.what.Method, row.what.Path, scope, said.Status, said.Body)
+			want := 403
+			if slices.Contains(strings.Fields(row.opens), scope) {
+				want = 200
+			}
+			if said := r.Do(row.what); said.Status != want {
+				t.Errorf("%s %s with a token for %s: got %d %s, want %d", row.what.Method, row.what.Path, scope, said.Status, said.Body, want)
 			}
 		}
 	}

@@ -300,6 +300,9 @@ func TestUploadRefusals(t *testing.T) {
 	if _, err := s.Create(t.Context(), Params{ID: "../x", Size: 1}); err == nil {
 		t.Error("an id that is a path was taken")
 	}
+	if _, err := s.Create(t.Context(), Params{ID: NewID(), Size: 1}); err != nil {
+		t.Errorf("a valid id: got %v, want an upload", err)
+	}
 }
 
 func TestUploadTakesOneWriterAtATime(t *testing.T) {

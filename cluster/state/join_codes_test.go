@@ -30,6 +30,10 @@ func TestJoinCodeIsNoOtherTicket(t *testing.T) {
 		st.refused(UseJoinCode{ID: other.ID, At: now}, NotFound)
 		st.refused(RevokeJoinCode{ID: other.ID}, NotFound)
 	}
+	st.ok(UseJoinCode{ID: "c", At: now})
+	st.ok(RevokeJoinCode{ID: "c"})
+	st.ok(UsePasswordTicket{Ticket: "reset", Password: "hash", At: now})
+	st.ok(UseInvitation{AddUser: AddUser{ID: "u9", Name: "eve", Password: "hash", At: now}, Ticket: "invitation"})
 }
 
 func TestJoinCodeEndsWithARotation(t *testing.T) {

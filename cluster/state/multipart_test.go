@@ -189,6 +189,9 @@ func TestMultipartFreesOnlyItsOwnSpace(t *testing.T) {
 		st.ok(part) // it fits into the space that its request reserved
 		st.ok(pieceOf("d1", MaxUploadParts, "new"))
 		st.keeps("a replaced part", "old", blobs.Copies{}, false)
+		if _, err := st.s.View().MultipartUpload("u1", "d1"); err != nil {
+			t.Errorf("got %v for the owner, want the upload", err)
+		}
 		if _, err := st.s.View().MultipartUpload("u2", "d1"); err == nil {
 			t.Error("got the upload of another user, want an error")
 		}

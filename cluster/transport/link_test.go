@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -175,11 +176,14 @@ func TestRaftStreams(t *testing.T) {
 }
 
 // TestStrangersAreRefused knocks at a node's port with everything that is not
-// a node of the mesh, for both protocols.
+// a node of the mesh, for both protocols. A node that knocks in the same way gets in.
 func TestStrangersAreRefused(t *testing.T) {
 	m := newMesh(t)
-	a := m.listen("a", nil)
-	a.Handle("/", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("%s %s was served", r.Method, r.URL) }))
+	warnings := make(logLines, 100)
+	a := m.listen("a", func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(warnings, nil)) })
+	a.refusals.Every = 1
+	var requests, streams atomic.Int32
+	a.Handle("/", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
 	serve(t, a)
 	go func() {
 		for {
@@ -187,10 +191,25 @@ func TestStrangersAreRefused(t *testing.T) {
 			if err != nil {
 				return
 			}
-			t.Error("raft was given a stranger's stream")
-			conn.Close()
+			streams.Add(1)
+			go func() { io.Copy(conn, conn); conn.Close() }()
 		}
 	}()
+	refused := func(who, proto string, cert *tls.Certificate, reason string) {
+		t.Helper()
+		if err := knock(a.Addr().String(), proto, cert); err == nil {
+			t.Errorf("%s over %q: got an answer, want a refusal", who, proto)
+			return
+		}
+		select {
+		case got := <-warnings:
+			if !strings.Contains(got, reason) {
+				t.Errorf("%s over %q: got the warning %q, want %q in it", who, proto, got, reason)
+			}
+		case <-time.After(5 * time.Second):
+			t.Fatalf("%s over %q: got no warning, want one with %q", who, proto, reason)
+		}
+	}
 
 	ours, err := newAuthority(m.secret)
 	if err != nil {
@@ -206,37 +225,53 @@ func TestStrangersAreRefused(t *testing.T) {
 	imposter.mesh = ours.mesh
 	lost := *ours // our authority, another mesh's URI
 	lost.mesh = theirs.mesh
-	for name, issue := range map[string]func() (*tls.Certificate, error){
-		"no certificate":              func() (*tls.Certificate, error) { return &tls.Certificate{}, nil },
-		"self-signed":                 func() (*tls.Certificate, error) { return selfSigned(ours) },
-		"another mesh":                func() (*tls.Certificate, error) { return theirs.issue("b", key, now) },
-		"another mesh claiming ours":  func() (*tls.Certificate, error) { return imposter.issue("b", key, now) },
-		"ours claiming another mesh":  func() (*tls.Certificate, error) { return lost.issue("b", key, now) },
-		"expired":                     func() (*tls.Certificate, error) { return ours.issue("b", key, now.Add(-leafLife-time.Minute)) },
-		"not yet valid":               func() (*tls.Certificate, error) { return ours.issue("b", key, now.Add(clockSkew+time.Minute)) },
-		"no node in it":               func() (*tls.Certificate, error) { return ours.issue("", key, now) },
-		"a node id that is no id":     func() (*tls.Certificate, error) { return ours.issue("../b", key, now) },
-		"the authority's certificate": func() (*tls.Certificate, error) { return authorityAsLeaf(ours), nil },
-	} {
-		cert, err := issue()
+	issued := func(cert *tls.Certificate, err error) *tls.Certificate {
+		t.Helper()
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatal(err)
 		}
-		for _, proto := range []string{protocolPeer, protocolRaft} {
-			if err := knock(a.Addr().String(), proto, cert); err == nil {
-				t.Errorf("%s over %s: let in", name, proto)
-			}
+		return cert
+	}
+	for _, row := range []struct {
+		name   string
+		cert   *tls.Certificate
+		reason string
+	}{
+		{"no certificate", &tls.Certificate{}, "didn't provide a certificate"},
+		{"self-signed", issued(selfSigned(ours)), "verification failure"},
+		{"another mesh", issued(theirs.issue("b", key, now)), "unknown authority"},
+		{"another mesh claiming ours", issued(imposter.issue("b", key, now)), "unknown authority"},
+		{"ours claiming another mesh", issued(lost.issue("b", key, now)), "names mesh " + theirs.mesh},
+		{"expired", issued(ours.issue("b", key, now.Add(-leafLife-time.Minute))), "is after"},
+		{"not yet valid", issued(ours.issue("b", key, now.Add(clockSkew+time.Minute))), "is before"},
+		{"no node in it", issued(ours.issue("", key, now)), "names no node"},
+		{"a node id that is no id", issued(ours.issue("../b", key, now)), "names no node"},
+		{"the authority's certificate", authorityAsLeaf(ours), "names no node"},
+	} {
+		refused(row.name, protocolPeer, row.cert, row.reason)
+		refused(row.name, protocolRaft, row.cert, row.reason)
+	}
+	good := issued(ours.issue("b", key, now))
+	refused("a node", "http/1.1", good, "unsupported application protocols")
+	refused("a node", "h2", good, "unsupported application protocols")
+	refused("a node", "", good, "no protocol agreed on")
+
+	for _, proto := range []string{protocolPeer, protocolRaft} {
+		if err := knock(a.Addr().String(), proto, good); err != nil {
+			t.Errorf("a node over %q: got %v, want an answer", proto, err)
 		}
 	}
-	good, err := ours.issue("b", key, now)
-	if err != nil {
-		t.Fatal(err)
+	if requests.Load() != 1 || streams.Load() != 1 {
+		t.Errorf("got %d requests and %d Raft streams, want only the node's one of each", requests.Load(), streams.Load())
 	}
-	for _, proto := range []string{"http/1.1", "h2", ""} {
-		if err := knock(a.Addr().String(), proto, good); err == nil {
-			t.Errorf("a node that speaks %q: let in", proto)
-		}
-	}
+}
+
+// logLines receives the records of a logger, one at a time.
+type logLines chan string
+
+func (l logLines) Write(p []byte) (int, error) {
+	l <- string(p)
+	return len(p), nil
 }
 
 // selfSigned is a certificate that looks like ours in everything but the key
@@ -273,10 +308,6 @@ func knock(addr, proto string, cert *tls.Certificate) error {
 	conn.SetDeadline(time.Now().Add(5 * time.Second))
 	fmt.Fprint(conn, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
 	_, err = conn.Read(make([]byte, 1))
-	var timeout net.Error
-	if errors.As(err, &timeout) && timeout.Timeout() {
-		return nil // kept waiting, but not hung up on
-	}
 	return err
 }
 

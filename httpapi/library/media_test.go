@@ -57,6 +57,7 @@ func TestNames(t *testing.T) {
 func TestPathsLeadNowhere(t *testing.T) {
 	r := apitest.New(t)
 	r.Put("ana", "song.mp3", "sound")
+	r.Do(apitest.Request{Method: "GET", Path: "/media/song%2emp3", As: "ana"}).Want(200)
 	for _, path := range []string{
 		"/media/..%2f..%2fetc%2fpasswd", "/media/%2e%2e", "/media/%2e%2e%2f%2e%2e", "/media/%5c..%5cx", "/media/%00", "/media/%252e%252e", "/media//etc/passwd",
 		"/s/..%2fx", "/jobs/..%2f..", "/files/..%2f..%2fx", "/shares/..", "//media/song.mp3", "/MEDIA", "/Media/song.mp3", "/media/song.mp3/",

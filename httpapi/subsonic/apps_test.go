@@ -55,6 +55,22 @@ func TestSubsonicQueueHidesWhatIsNoLongerShared(t *testing.T) {
 	}
 }
 
+func TestSubsonicLinksAreChangedOnlyByTheirOwner(t *testing.T) {
+	r := apitest.New(t)
+	r.Upgrade()
+	song := r.AddSong("ana", "song.mp3", nil)
+	ana, bob := r.AppPassword("ana").Get("p"), r.AppPassword("bob").Get("p")
+	link := fmt.Sprint(apitest.At(r.Subsonic("ana", ana, "createShare", "id", song), "shares.share.0.id"))
+	for _, call := range []string{"updateShare", "deleteShare"} {
+		if got := r.Subsonic("bob", bob, call, "id", link, "description", "New"); fmt.Sprint(apitest.At(got, "error.code")) != "70" {
+			t.Errorf("%s as another user: got %v, want the error 70", call, got)
+		}
+		if got := r.Subsonic("ana", ana, call, "id", link, "description", "New"); got["status"] != "ok" {
+			t.Errorf("%s as the owner: got %v, want ok", call, got)
+		}
+	}
+}
+
 func TestSubsonicLinksExpire(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -34,6 +35,10 @@ func TestCUDAGetsWhatItsDriverNeeds(t *testing.T) {
 		for what := range tries {
 			if got := said[what] == ""; got != may[what] {
 				t.Errorf("CUDA %t, %s: got allowed %t, want %t: %s", cuda, what, got, may[what], said[what])
+			}
+			absent := cuda && what == "connect" && strings.HasSuffix(said[what], syscall.ENOENT.Error()) // the driver's daemon seems to be missing
+			if said[what] != "" && !denied(said[what]) && !absent {
+				t.Errorf("CUDA %t, %s: got the error %q, want it denied", cuda, what, said[what])
 			}
 		}
 	}

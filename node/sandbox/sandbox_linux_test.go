@@ -37,6 +37,9 @@ func TestMain(m *testing.M) {
 	json.NewEncoder(os.Stdout).Encode(said)
 }
 
+// errHidden means that the kernel returned an empty file instead of refusing to open it.
+var errHidden = errors.New("it is empty")
+
 func try(name, arg string) error {
 	parent := os.Getppid()
 	switch strings.Fields(name)[0] {
@@ -83,7 +86,7 @@ func try(name, arg string) error {
 	case "environment":
 		all, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", parent))
 		if err == nil && len(all) == 0 {
-			err = errors.New("it is empty")
+			err = errHidden
 		}
 		return err
 	case "memory":
@@ -157,8 +160,8 @@ func TestSandboxAllowsOnlyTheGivenFiles(t *testing.T) {
 		}
 	}
 	for what := range mayNot {
-		if said[what] == "" {
-			t.Errorf("it may %s", what)
+		if !denied(said[what]) {
+			t.Errorf("%s: got the error %q, want it denied", what, said[what])
 		}
 	}
 	select {
@@ -166,6 +169,11 @@ func TestSandboxAllowsOnlyTheGivenFiles(t *testing.T) {
 		t.Error("a signal came out")
 	default:
 	}
+}
+
+// denied reports whether an error is a refusal. A missing file or a wrong argument also fails without a sandbox.
+func denied(said string) bool {
+	return strings.HasSuffix(said, syscall.EACCES.Error()) || strings.HasSuffix(said, syscall.EPERM.Error()) || said == errHidden.Error()
 }
 
 // imprisoned has this program try things in a cell.

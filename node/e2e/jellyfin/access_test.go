@@ -59,8 +59,10 @@ func TestIDsEndWithAccess(t *testing.T) {
 	tv, bob := h.app(0, "tv").signIn(h.ana), h.app(0, "tv").signIn(nd.User("bob"))
 	id := tv.id("Heat")
 	equal(t, "ana and her player", []bool{tv.opens(id), tv.anonymous().opens(id)}, "[true true]")
+	equal(t, "ana's library", names(tv.page("/Items?recursive=true&ids="+id)), "Heat")
 	equal(t, "bob's library", names(bob.page("/Items?recursive=true&ids="+id)), "")
 	equal(t, "ana's ID with bob's token", bob.opens(id), false)
+	tv.want(200, "GET /Items?parentId="+tv.id("Films"), nil)
 	bob.want(404, "GET /Items?parentId="+tv.id("Films"), nil)
 	for _, request := range []string{ // an ID alone only plays its item
 		"GET /Items/%s", "GET /Items/%s/PlaybackInfo", "GET /Items/%s/Similar", "GET /Items/%s/Ancestors", "GET /Videos/%s/AdditionalParts",

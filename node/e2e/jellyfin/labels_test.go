@@ -59,10 +59,12 @@ func TestLabelsComeOnlyFromVideosThatTheUserMayWatch(t *testing.T) {
 	t.Parallel()
 	h := newHome(t, 1)
 	h.putLabelled()
-	b := h.app(0, "tv").signIn(h.Node(0).User("bob"))
+	a, b := h.app(0, "phone").signIn(h.ana), h.app(0, "tv").signIn(h.Node(0).User("bob"))
 	for _, address := range []string{"/Persons", "/Genres", "/Years", "/Items?recursive=true&includeItemTypes=BoxSet,Person"} {
+		equal(t, address+" lists something for the owner", names(a.page(address)) != "", true)
 		equal(t, address, names(b.page(address)), "")
 	}
+	a.want(200, "GET /Genres/Drama", nil)
 	b.want(404, "GET /Genres/Drama", nil)
 	h.rest("POST /media/"+h.items["Lake (2010).mp4"].ID+"/grants", `{"user": "bob"}`)
 	equal(t, "people", names(b.page("/Persons")), "")

@@ -1,6 +1,7 @@
 package joining_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -150,14 +151,23 @@ func TestJoinLimitsGuesses(t *testing.T) {
 func TestJoinConnectionReachesNothingElse(t *testing.T) {
 	onMachine(t, func(t *testing.T, m machine) {
 		code := altered(t, m.serve("one").invite().Code, func(*joincode.Code) {})
-		for _, sent := range []string{"POST /cluster/secret HTTP/1.1\r\nHost: x\r\n\r\n", "", "{}", `{"name":"` + strings.Repeat("x", 2000)} {
+		send := func(text string) []byte {
 			conn, err := transport.DialInvited(t.Context(), simnet.Of(t).Host("stranger"), code.Addresses[0].String(), code.Key[:])
 			check(t, err)
-			io.WriteString(conn, sent)
-			if answer, _ := io.ReadAll(conn); len(answer) > 0 {
+			defer conn.Close()
+			io.WriteString(conn, text)
+			answer, _ := io.ReadAll(conn)
+			return answer
+		}
+		for _, sent := range []string{"POST /cluster/secret HTTP/1.1\r\nHost: x\r\n\r\n", "", "{}", `{"name":"` + strings.Repeat("x", 2000)} {
+			if answer := send(sent); len(answer) > 0 {
 				t.Errorf("%.20q got %q, want none", sent, answer)
 			}
-			conn.Close()
+		}
+		request, err := json.Marshal(map[string]any{"token": code.Token, "name": "two"})
+		check(t, err)
+		if answer := string(send(string(request))); !strings.Contains(answer, `"secret":`) {
+			t.Errorf("a request with the token got %q, want the secret", answer)
 		}
 	})
 }

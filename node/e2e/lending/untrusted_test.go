@@ -180,12 +180,16 @@ func TestUntrustedNodeReachesOnlyItsOwnAttempt(t *testing.T) {
 		if status, _ := worker.ask("POST", "/auth/signup", account, wire.ForwardedHeader, "http"); status != http.StatusForbidden {
 			t.Errorf("signing up through it: got %d, want 403", status)
 		}
+		if _, err := m.Node(0).Client().Signup(t.Context(), "stranger", "seven quiet otters paddle"); err != nil {
+			t.Errorf("signing up at the node itself: got %v, want an account", err)
+		}
 		for _, route := range []string{"/chunks/" + item.SHA256, "/helpers", "/progress", "/files/" + item.ID, wire.Path} {
 			worker.want(http.StatusNotFound, "GET", route)
 		}
 
 		other := join(t, admin, "other")
 		for _, route := range []string{path, input, path + "/index", path + "/text"} {
+			worker.want(http.StatusOK, "GET", route)
 			other.want(http.StatusNotFound, "GET", route)
 		}
 		wave := e2e.Encode(t, "a.wav", "-i", nodetest.File(t, "a.mp3", song))
@@ -203,6 +207,7 @@ func TestUntrustedNodeReachesOnlyItsOwnAttempt(t *testing.T) {
 		pause(t, admin, true, "other")
 		convert(t, admin, "private song.mp3", "flac", `{}`)
 		path, _, _ = worker.awaitOrder(path)
+		worker.want(http.StatusOK, "GET", path+"/input?from=0&to=5")
 		check(t, admin.ForgetNode(t.Context(), "worker", api.Safely))
 		if status, _ := worker.ask("GET", path+"/input?from=0&to=5", nil); status == http.StatusOK {
 			t.Error("it has read its input after it was revoked")

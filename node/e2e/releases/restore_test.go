@@ -177,11 +177,20 @@ func TestRestoreEndsAccess(t *testing.T) {
 		if got, want := enters(again), []string{"the link"}; !slices.Equal(got, want) {
 			t.Errorf("after the restore %v get in, want %q", got, want)
 		}
-		if _, err := again.Client().SignupInvited(t.Context(), "mallory", "correct horse", token(invitation.URL)); err == nil {
-			t.Error("an invitation of before works")
-		}
-		if _, err := again.Client().ResetPassword(t.Context(), token(reset.URL), "wrong donkey"); err == nil {
-			t.Error("a link to reset a password works")
+		for what, use := range map[string]func(*httpapi.Client) error{
+			"an invitation": func(c *httpapi.Client) error {
+				_, err := c.SignupInvited(t.Context(), "mallory", "correct horse", token(invitation.URL))
+				return err
+			},
+			"a link to reset a password": func(c *httpapi.Client) error {
+				_, err := c.ResetPassword(t.Context(), token(reset.URL), "wrong donkey")
+				return err
+			},
+		} {
+			e2e.WantProblem(t, what+" after the restore", use(again.Client()), http.StatusNotFound, "")
+			if err := use(old.Client()); err != nil {
+				t.Errorf("%s in the old mesh: got %v, want it to work", what, err)
+			}
 		}
 		again.User("ana")
 	})

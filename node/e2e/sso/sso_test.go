@@ -357,6 +357,10 @@ func TestProviderSignUpFollowsTheSettings(t *testing.T) {
 
 func TestProviderAnswersCountOnlyForTheirAttempt(t *testing.T) {
 	f, b := newFamily(t, map[string]any{"oidc_signup": "open"}), browser(t)
+	if got := f.told(f.follow(b, f.follow(b, f.begin(b, "POST", nil)))); got != "" {
+		t.Errorf("with its own nonce: got %q, want a sign-in", got)
+	}
+	b = browser(t)
 	page := strings.Replace(f.begin(b, "POST", nil), "nonce=", "nonce=x", 1)
 	if got := f.told(f.follow(b, f.follow(b, page))); got != "unreachable" {
 		t.Errorf("with another nonce: got %q, want unreachable", got)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
@@ -136,25 +137,33 @@ func TestOthersThingsAreNotThere(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1)
+		e2e.Must(t)(m.Node(0).Admin().ChangeNode(t.Context(), m.Node(0).Name(), api.NodeChange{Paused: new(true)})) // so that the job can be canceled
 		ana, bob := m.Node(0).User("ana"), m.Node(0).User("bob")
-		item := e2e.Upload(t, ana, "song.mp3", e2e.Generated(t, "song.mp3"))
+		song := e2e.Generated(t, "song.mp3")
+		item := e2e.Upload(t, ana, "song.mp3", song)
 		asked, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "wav"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for what, err := range map[string]error{
-			"bytes by name": e2e.Download(bob, "song.mp3", nil),
-			"bytes by id":   e2e.Download(bob, item.ID, nil),
-			"delete":        func() error { _, err := bob.Delete(t.Context(), item.ID); return err }(),
-			"cancel":        bob.Cancel(t.Context(), asked.JobID),
-			"job":           func() error { _, err := bob.Job(t.Context(), asked.JobID); return err }(),
-			"share":         func() error { _, err := bob.Share(t.Context(), item.ID, 5); return err }(),
-			"convert": func() error {
-				_, err := bob.Convert(t.Context(), httpapi.ConvertRequest{InputFile: item.ID, OutputFormat: "wav"})
+		for _, row := range []struct {
+			what string
+			do   func(*httpapi.Client) error
+		}{
+			{"bytes by name", func(c *httpapi.Client) error { return e2e.Download(c, "song.mp3", song) }},
+			{"bytes by id", func(c *httpapi.Client) error { return e2e.Download(c, item.ID, song) }},
+			{"job", func(c *httpapi.Client) error { _, err := c.Job(t.Context(), asked.JobID); return err }},
+			{"cancel", func(c *httpapi.Client) error { return c.Cancel(t.Context(), asked.JobID) }},
+			{"share", func(c *httpapi.Client) error { _, err := c.Share(t.Context(), item.ID, 5); return err }},
+			{"convert", func(c *httpapi.Client) error {
+				_, err := c.Convert(t.Context(), httpapi.ConvertRequest{InputFile: item.ID, OutputFormat: "wav"})
 				return err
-			}(),
+			}},
+			{"delete", func(c *httpapi.Client) error { _, err := c.Delete(t.Context(), item.ID); return err }},
 		} {
-			e2e.WantProblem(t, what, err, 404, "")
+			e2e.WantProblem(t, row.what, row.do(bob), 404, "")
+			if err := row.do(ana); err != nil {
+				t.Errorf("%s as the owner: got %v, want no error", row.what, err)
+			}
 		}
 		_, err = m.Node(0).Client().Login(t.Context(), "ana", "not her password")
 		e2e.WantProblem(t, "wrong password", err, 400, "wrong")
