@@ -136,9 +136,14 @@ func TestProbeRefusesByPolicy(t *testing.T) {
 
 func TestProbeOfWhatIsNoFile(t *testing.T) {
 	r := ffmpegtest.Runner(t)
-	dir := t.TempDir()
-	for _, path := range []string{dir, filepath.Join(dir, "nothing"), "relative.mp4",
-		dir + "/../x", dir + "/a%03d.png", dir + "/a\x00b", "concat:/etc/passwd"} {
+	song := ffmpegtest.Make(t, "song.wav", ffmpegtest.ToneArgs...)
+	dir := filepath.Dir(song)
+	t.Chdir(dir)
+	if _, err := r.Probe(t.Context(), song); err != nil {
+		t.Fatalf("got %v for a plain path, want no error", err)
+	}
+	for _, path := range []string{dir, filepath.Join(dir, "nothing"), "song.wav", dir + "/../" + filepath.Base(dir) + "/song.wav",
+		ffmpegtest.Make(t, "a%03d.wav", ffmpegtest.ToneArgs...), song + "\x00b", "concat:" + song} {
 		var e *ffmpeg.Error
 		if _, err := r.Probe(t.Context(), path); err == nil || errors.As(err, &e) {
 			t.Errorf("%q: got %v, want an error of the system", path, err)

@@ -20,6 +20,10 @@ import (
 var update = flag.Bool("update", false, "write args.golden and conversions.golden in testdata")
 
 func TestConvertArgsRefuseOddPaths(t *testing.T) {
+	_, err := convertArgs(Task{Params: ffmpeg.Params{Input: "/in", Output: "/out", Info: plantest.Film}, Request: spectest.To("mp4", spec.Options{})})
+	if _, exampleErr := generateArgs(media.Video, 1, "/out.mp4"); err != nil || exampleErr != nil {
+		t.Fatalf("got %v and %v for plain paths, want no errors", err, exampleErr)
+	}
 	for _, path := range []string{"", "in", "-i", "./in", "/a/../in", "/a/in%03d", "/a\nb", "/a\x00b", "concat:/a|/b", "pipe:0", "http://x/", "/a//b", "/a/"} {
 		task := Task{Params: ffmpeg.Params{Input: path, Output: "/out", Info: plantest.Film}, Request: spectest.To("mp4", spec.Options{})}
 		if _, err := convertArgs(task); err == nil {
