@@ -99,7 +99,7 @@ type Env struct {
 	ConfigDir      string // directory of config.json; "" means malla in the user's config directory
 	Token          string // from MALLA_TOKEN, for scripts; overrides a saved login
 
-	HTTP     *http.Client                                // for requests to nodes; nil: the default of api.Client
+	HTTP     *http.Client                                // for all requests; nil: the default of api.Client
 	Shell    func(data string) (token string, err error) // returns a token to anyone who can read a node's data directory; nil if unsupported
 	LocalURL func(data string) (string, error)           // returns the URL of that node; nil: the default port
 

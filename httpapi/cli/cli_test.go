@@ -2,19 +2,20 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
 	"math"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -22,7 +23,9 @@ import (
 
 	"malla/httpapi"
 	"malla/node"
+	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -32,8 +35,41 @@ type shell struct {
 	env Env
 }
 
+// newShell returns the shell of a new machine. Inside [simnet.Run], its commands use the simulated network.
 func newShell(t *testing.T) *shell {
-	return &shell{t: t, env: Env{ConfigDir: filepath.Join(t.TempDir(), "malla"), ctx: t.Context()}}
+	s := &shell{t: t, env: Env{ConfigDir: filepath.Join(t.TempDir(), "malla"), ctx: t.Context()}}
+	if simnet.Of(t) != nil {
+		s.env.HTTP = simnet.Client(t)
+	}
+	return s
+}
+
+// signUpAt returns the shell of a new user, ana.
+func signUpAt(t *testing.T, servers string) *shell {
+	t.Helper()
+	return logIn(t, "ana", "--signup", "--server", servers)
+}
+
+// adminAt returns the shell of the administrator root. It creates the account if necessary.
+func adminAt(t *testing.T, nd *nodetest.Node) *shell {
+	t.Helper()
+	nd.Admin()
+	return logIn(t, "root", "--server", nd.URL())
+}
+
+// logIn returns a new shell after malla login with these arguments.
+func logIn(t *testing.T, args ...string) *shell {
+	t.Helper()
+	s := newShell(t)
+	if _, said, code := s.run("correct horse\n", append([]string{"login", "--password-stdin"}, args...)...); code != 0 {
+		t.Fatalf("login: %d, %s, want code 0", code, said)
+	}
+	return s
+}
+
+// browse returns the content of a link that a command has printed. Any status other than 200 is an error.
+func browse(t *testing.T, link string) ([]byte, error) {
+	return e2e.Browse(simnet.Client(t), strings.TrimSpace(link))
 }
 
 // run returns what the command printed, and its exit code with what was said.
@@ -42,8 +78,7 @@ func (s *shell) run(stdin string, args ...string) (stdout, stderr string, code i
 	var out, errs bytes.Buffer
 	env := s.env
 	env.Stdin, env.Stdout, env.Stderr = strings.NewReader(stdin), &out, &errs
-	commands := New(node.Conversions())
-	parser, err := kong.New(&commands, append(Options(), kong.Exit(func(int) {}))...)
+	parser, err := kong.New(onlyCommand(args[0]), append(Options(), kong.Exit(func(int) {}))...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -54,6 +89,21 @@ func (s *shell) run(stdin string, args ...string) (stdout, stderr string, code i
 	}
 	code = Report(&errs, err)
 	return out.String(), errs.String(), code
+}
+
+var knownConversions = sync.OnceValue(node.Conversions)
+
+// onlyCommand returns the [Commands] without all others, because a parser for all takes longer to build than most commands run.
+func onlyCommand(name string) any {
+	commands := New(knownConversions())
+	for field, command := range reflect.ValueOf(commands).Fields() {
+		if cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name)) == name {
+			one := reflect.New(reflect.StructOf([]reflect.StructField{field}))
+			one.Elem().Field(0).Set(command)
+			return one.Interface()
+		}
+	}
+	return &commands
 }
 
 // ok runs a command that must work, and returns what it printed.
@@ -92,272 +142,284 @@ func tone(seconds float64, pitch float64) []byte {
 func TestFileLifecycle(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	s := newShell(t)
-	s.fails(ExitUsage, "malla login --server", "ls")
-	s.fails(exitDenied, "not logged in to "+node.URL(), "ls", "--server", node.URL())
+	simnet.Run(t, func(t *testing.T) {
+		node := nodetest.New(t, 1).Node(0)
+		s := newShell(t)
+		s.fails(ExitUsage, "malla login --server", "ls")
+		s.fails(exitDenied, "not logged in to "+node.URL(), "ls", "--server", node.URL())
 
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()+"/"); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	info, err := os.Stat(filepath.Join(s.env.ConfigDir, "config.json"))
-	if err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("config.json: %v, %v", info.Mode(), err)
-	}
-	dir, err := os.Stat(s.env.ConfigDir)
-	if err != nil || dir.Mode().Perm() != 0o700 {
-		t.Errorf("its folder: %v, %v", dir.Mode(), err)
-	}
+		if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()+"/"); code != 0 {
+			t.Fatalf("login: %d, %s, want code 0", code, said)
+		}
+		info, err := os.Stat(filepath.Join(s.env.ConfigDir, "config.json"))
+		if err != nil || info.Mode().Perm() != 0o600 {
+			t.Errorf("config.json: %v, %v", info.Mode(), err)
+		}
+		dir, err := os.Stat(s.env.ConfigDir)
+		if err != nil || dir.Mode().Perm() != 0o700 {
+			t.Errorf("its folder: %v, %v", dir.Mode(), err)
+		}
 
-	music := t.TempDir()
-	song := tone(2, 440)
-	for name, data := range map[string][]byte{"song.wav": song, "more/other.wav": tone(1, 220), "notes.txt": []byte("beside")} {
-		path := filepath.Join(music, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, data, 0o600)); err != nil {
+		music := t.TempDir()
+		song := tone(2, 440)
+		for name, data := range map[string][]byte{"song.wav": song, "more/other.wav": tone(1, 220), "notes.txt": []byte("beside")} {
+			path := filepath.Join(music, name)
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, data, 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if out := s.ok("put", music); !strings.Contains(out, "song.wav\n") || !strings.Contains(out, "other.wav\n") {
+			t.Errorf("put: %q, want \"song.wav\\n\" and \"other.wav\\n\" in it", out)
+		}
+		if out := s.ok("put", music); strings.Count(out, "is already in the library") != 3 {
+			t.Errorf("put again: %q", out)
+		}
+		s.fails(exitFailed, "words.txt", "put", nodetest.File(t, "words.txt", []byte("no media")))
+		latin := filepath.Join(music, "M\xfcsli.wav") // a name from before UTF-8
+		if err := os.WriteFile(latin, tone(1, 110), 0o600); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if out := s.ok("put", music); !strings.Contains(out, "song.wav\n") || !strings.Contains(out, "other.wav\n") {
-		t.Errorf("put: %q, want \"song.wav\\n\" and \"other.wav\\n\" in it", out)
-	}
-	if out := s.ok("put", music); strings.Count(out, "is already in the library") != 3 {
-		t.Errorf("put again: %q", out)
-	}
-	s.fails(exitFailed, "words.txt", "put", nodetest.File(t, "words.txt", []byte("no media")))
-	latin := filepath.Join(music, "M\xfcsli.wav") // a name from before UTF-8
-	if err := os.WriteFile(latin, tone(1, 110), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out, said, code := s.run("", "put", filepath.Join(music, "gone.wav"), latin, filepath.Join(music, "song.wav")); code != exitFailed ||
-		!strings.Contains(out, "Müsli.wav\n") || !strings.Contains(out, "song.wav is already in the library as song.wav\n") || !strings.HasSuffix(said, "gone.wav: no such file or directory\n") {
-		t.Errorf("put with one that is gone: %d, %q, %q", code, out, said)
-	}
-	s.ok("rm", "--yes", filepath.Base(latin))
+		if out, said, code := s.run("", "put", filepath.Join(music, "gone.wav"), latin, filepath.Join(music, "song.wav")); code != exitFailed ||
+			!strings.Contains(out, "Müsli.wav\n") || !strings.Contains(out, "song.wav is already in the library as song.wav\n") ||
+			!strings.HasSuffix(said, "gone.wav: no such file or directory\n") {
+			t.Errorf("put with one that is gone: %d, %q, %q", code, out, said)
+		}
+		s.ok("rm", "--yes", filepath.Base(latin))
 
-	if out := s.ok("ls"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "audio") || !strings.Contains(out, "0:02") {
-		t.Errorf("ls: %q, want \"song.wav\" and \"audio\" and \"0:02\" in it", out)
-	}
-	if out, want := s.ok("ls", "oth", "--names", "--consistency", "strong"), "other.wav\n"; out != want {
-		t.Errorf("a strong ls: %q, want %q", out, want)
-	}
-	s.fails(ExitUsage, "stale\",\"session\",\"strong", "ls", "--consistency", "new")
-	if out, want := s.ok("ls", "oth", "--names"), "other.wav\n"; out != want {
-		t.Errorf("ls oth: %q, want %q", out, want)
-	}
-	var items []httpapi.Media
-	if err := json.Unmarshal([]byte(s.ok("ls", "--json")), &items); err != nil || len(items) != 2 {
-		t.Errorf("ls --json: %v, %v, want length 2", items, err)
-	}
+		if out := s.ok("ls"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "audio") || !strings.Contains(out, "0:02") {
+			t.Errorf("ls: %q, want \"song.wav\" and \"audio\" and \"0:02\" in it", out)
+		}
+		if out, want := s.ok("ls", "oth", "--names", "--consistency", "strong"), "other.wav\n"; out != want {
+			t.Errorf("a strong ls: %q, want %q", out, want)
+		}
+		s.fails(ExitUsage, "stale\",\"session\",\"strong", "ls", "--consistency", "new")
+		if out, want := s.ok("ls", "oth", "--names"), "other.wav\n"; out != want {
+			t.Errorf("ls oth: %q, want %q", out, want)
+		}
+		var items []httpapi.Media
+		if err := json.Unmarshal([]byte(s.ok("ls", "--json")), &items); err != nil || len(items) != 2 {
+			t.Errorf("ls --json: %v, %v, want length 2", items, err)
+		}
 
-	if out, want := s.ok("convert", "song.wav", "mp3", "--bitrate", "128k", "--wait"), "song_converted.mp3\n"; out != want {
-		t.Errorf("convert: %q, want %q", out, want)
-	}
-	s.fails(exitFailed, "bitrate", "convert", "song.wav", "mp3", "--bitrate", "loud")
-	s.fails(exitNotFound, "no file of that name", "convert", "nothing.wav", "mp3")
-	if out := s.ok("jobs"); !strings.Contains(out, "song_converted.mp3") || !strings.Contains(out, "completed") {
-		t.Errorf("jobs: %q, want \"song_converted.mp3\" and \"completed\" in it", out)
-	}
-	if out := s.ok("jobs", "--status", "failed", "--json"); strings.TrimSpace(out) != "[]" {
-		t.Errorf("failed jobs: %q", out)
-	}
+		if out, want := s.ok("convert", "song.wav", "mp3", "--bitrate", "128k", "--wait"), "song_converted.mp3\n"; out != want {
+			t.Errorf("convert: %q, want %q", out, want)
+		}
+		s.fails(exitFailed, "bitrate", "convert", "song.wav", "mp3", "--bitrate", "loud")
+		s.fails(exitNotFound, "no file of that name", "convert", "nothing.wav", "mp3")
+		if out := s.ok("jobs"); !strings.Contains(out, "song_converted.mp3") || !strings.Contains(out, "completed") {
+			t.Errorf("jobs: %q, want \"song_converted.mp3\" and \"completed\" in it", out)
+		}
+		if out := s.ok("jobs", "--status", "failed", "--json"); strings.TrimSpace(out) != "[]" {
+			t.Errorf("failed jobs: %q", out)
+		}
 
-	if out, want := s.ok("convert", "song.wav", "other.wav", "flac", "--wait", "--priority", "low", "--option", "compression=3"),
-		"song_converted.flac\nother_converted.flac\n"; out != want {
-		t.Errorf("convert two: %q, want %q", out, want)
-	}
-	if out, said, code := s.run("", "convert", "song.wav", "nothing.wav", "--format", "wav", "--wait"); code != exitFailed || !strings.HasPrefix(out, "song_converted") || !strings.Contains(said, "nothing.wav: there is no file of that name") {
-		t.Errorf("convert one of two: %d, %q, %q", code, out, said)
-	}
-	s.fails(exitDenied, "administrators", "convert", "song.wav", "mp3", "--priority", "high")
-	s.fails(ExitUsage, "the format is missing", "convert", "song.wav")
+		if out, want := s.ok("convert", "song.wav", "other.wav", "flac", "--wait", "--priority", "low", "--option", "compression=3"),
+			"song_converted.flac\nother_converted.flac\n"; out != want {
+			t.Errorf("convert two: %q, want %q", out, want)
+		}
+		if out, said, code := s.run("", "convert", "song.wav", "nothing.wav", "--format", "wav", "--wait"); code != exitFailed ||
+			!strings.HasPrefix(out, "song_converted") || !strings.Contains(said, "nothing.wav: there is no file of that name") {
+			t.Errorf("convert one of two: %d, %q, %q", code, out, said)
+		}
+		s.fails(exitDenied, "administrators", "convert", "song.wav", "mp3", "--priority", "high")
+		s.fails(ExitUsage, "the format is missing", "convert", "song.wav")
 
-	there := t.TempDir()
-	got := filepath.Join(there, "song.wav")
-	s.ok("get", "--dir", there, "song.wav", "song_converted.mp3")
-	if data, err := os.ReadFile(got); err != nil || !bytes.Equal(data, song) {
-		t.Errorf("get: %d bytes, %v", len(data), err)
-	}
-	if out, want := s.ok("get", "song.wav", "--output", got), "already downloaded"; !strings.Contains(out, want) {
-		t.Errorf("get again: %q, want %q in it", out, want)
-	}
-	if err := os.WriteFile(got, []byte("mine"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	s.fails(exitFailed, "--force", "get", "song.wav", "--output", got)
-	s.ok("get", "song.wav", "--output", got, "--force")
-	if out := s.ok("get", "song.wav", "-o", "-"); out != string(song) {
-		t.Errorf("get to the standard output: %d bytes", len(out))
-	}
+		there := t.TempDir()
+		got := filepath.Join(there, "song.wav")
+		s.ok("get", "--dir", there, "song.wav", "song_converted.mp3")
+		if data, err := os.ReadFile(got); err != nil || !bytes.Equal(data, song) {
+			t.Errorf("get: %d bytes, %v", len(data), err)
+		}
+		if out, want := s.ok("get", "song.wav", "--output", got), "already downloaded"; !strings.Contains(out, want) {
+			t.Errorf("get again: %q, want %q in it", out, want)
+		}
+		if err := os.WriteFile(got, []byte("mine"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s.fails(exitFailed, "--force", "get", "song.wav", "--output", got)
+		s.ok("get", "song.wav", "--output", got, "--force")
+		if out := s.ok("get", "song.wav", "-o", "-"); out != string(song) {
+			t.Errorf("get to the standard output: %d bytes", len(out))
+		}
 
-	link, warning, exit := s.run("", "share", "song.wav", "--minutes", "5")
-	if link = strings.TrimSpace(link); exit != 0 || !strings.Contains(warning, "works only on this computer") {
-		t.Fatalf("share: exit code %d, %q, want 0 and a warning about %s", exit, warning, link)
-	}
-	res, err := http.Get(link)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if data := nodetest.Read(t, res.Body); !bytes.Equal(data, song) {
-		t.Errorf("the share %s gave %d bytes, %s", link, len(data), res.Status)
-	}
-	s.fails(ExitUsage, "is not a time", "links", "add", "song.wav", "--until", "tomorrow")
-	page := strings.TrimSpace(s.ok("links", "add", "song.wav", "--until", "never", "--downloads", "1", "--title", "A gift"))
-	if res, err = http.Get(page); err != nil {
-		t.Fatal(err)
-	}
-	if text := nodetest.Read(t, res.Body); !bytes.Contains(text, []byte("A gift")) {
-		t.Errorf("the page %s shows %s", page, text)
-	}
-	album := "Blue Hour"
-	if _, err := node.User("ana").Edit(t.Context(), "song.wav", httpapi.MediaChange{Tags: map[string]*string{"album": &album}}); err != nil {
-		t.Fatal(err)
-	}
-	s.ok("links", "add", "--album", "blue hour")
-	s.fails(exitFailed, "", "links", "add", "--album", "No Hour")
-	list := s.ok("links")
-	if !strings.Contains(list, album) {
-		t.Errorf("no link to the album: %q, want %q in it", list, album)
-	}
-	id := regexp.MustCompile(`(?m)^(\w{8}) +song.wav +never expires +0 of 1`).FindStringSubmatch(list)
-	if id == nil {
-		t.Fatalf("links: %q", list)
-	}
-	s.ok("links", "change", id[1], "--downloads", "2")
-	s.ok("links", "end", id[1])
-	if list := s.ok("links"); strings.Contains(list, id[1]) {
-		t.Errorf("it is still there: %q", list)
-	}
+		link, warning, exit := s.run("", "share", "song.wav", "--minutes", "5")
+		if link = strings.TrimSpace(link); exit != 0 || !strings.Contains(warning, "works only on this computer") {
+			t.Fatalf("share: exit code %d, %q, want 0 and a warning about %s", exit, warning, link)
+		}
+		res, err := simnet.Client(t).Get(link)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if data := nodetest.Read(t, res.Body); !bytes.Equal(data, song) {
+			t.Errorf("the share %s gave %d bytes, %s", link, len(data), res.Status)
+		}
+		s.fails(ExitUsage, "is not a time", "links", "add", "song.wav", "--until", "tomorrow")
+		page := strings.TrimSpace(s.ok("links", "add", "song.wav", "--until", "never", "--downloads", "1", "--title", "A gift"))
+		if res, err = simnet.Client(t).Get(page); err != nil {
+			t.Fatal(err)
+		}
+		if text := nodetest.Read(t, res.Body); !bytes.Contains(text, []byte("A gift")) {
+			t.Errorf("the page %s shows %s", page, text)
+		}
+		album := "Blue Hour"
+		if _, err := node.User("ana").Edit(t.Context(), "song.wav", httpapi.MediaChange{Tags: map[string]*string{"album": &album}}); err != nil {
+			t.Fatal(err)
+		}
+		s.ok("links", "add", "--album", "blue hour")
+		s.fails(exitFailed, "", "links", "add", "--album", "No Hour")
+		list := s.ok("links")
+		if !strings.Contains(list, album) {
+			t.Errorf("no link to the album: %q, want %q in it", list, album)
+		}
+		id := regexp.MustCompile(`(?m)^(\w{8}) +song.wav +never expires +0 of 1`).FindStringSubmatch(list)
+		if id == nil {
+			t.Fatalf("links: %q", list)
+		}
+		s.ok("links", "change", id[1], "--downloads", "2")
+		s.ok("links", "end", id[1])
+		if list := s.ok("links"); strings.Contains(list, id[1]) {
+			t.Errorf("it is still there: %q", list)
+		}
 
-	if out := s.ok("nodes"); !strings.Contains(out, "node1") || !strings.Contains(out, "leader") {
-		t.Errorf("nodes: %q, want \"node1\" and \"leader\" in it", out)
-	}
-	if out := s.ok("status"); !strings.Contains(out, "ana") || !strings.Contains(out, "node1") || !strings.Contains(out, "4 done") {
-		t.Errorf("status: %q, want \"ana\" and \"node1\" and \"4 done\" in it", out)
-	}
-	s.ok("health", node.URL(), "--ready")
+		if out := s.ok("nodes"); !strings.Contains(out, "node1") || !strings.Contains(out, "leader") {
+			t.Errorf("nodes: %q, want \"node1\" and \"leader\" in it", out)
+		}
+		if out := s.ok("status"); !strings.Contains(out, "ana") || !strings.Contains(out, "node1") || !strings.Contains(out, "4 done") {
+			t.Errorf("status: %q, want \"ana\" and \"node1\" and \"4 done\" in it", out)
+		}
+		s.ok("health", node.URL(), "--ready")
 
-	s.fails(ExitUsage, "--yes", "rm", "song.wav")
-	s.fails(exitNotFound, "nothing.wav", "rm", "--yes", "song.wav", "nothing.wav")
-	if out := s.ok("ls", "--names"); strings.Contains(out, "song.wav\n") {
-		t.Errorf("after rm: %q", out)
-	}
+		s.fails(ExitUsage, "--yes", "rm", "song.wav")
+		s.fails(exitNotFound, "nothing.wav", "rm", "--yes", "song.wav", "nothing.wav")
+		if out := s.ok("ls", "--names"); strings.Contains(out, "song.wav\n") {
+			t.Errorf("after rm: %q", out)
+		}
 
-	s.ok("logout")
-	s.fails(exitDenied, "malla: you are not logged in", "trash", "list")
-	s.fails(exitDenied, "malla: you are not logged in", "tokens")
-	s.fails(exitDenied, "not logged in", "ls")
-	if out := s.ok("status"); strings.Contains(out, "ana") {
-		t.Errorf("status after logout: %q", out)
-	}
-	if _, said, code := s.run("wrong password\n", "login", "ana", "--password-stdin"); code != exitFailed || !strings.Contains(said, "wrong user name or password") {
-		t.Errorf("login with a wrong password: %d, %s, want code %v and \"wrong user name or password\" in said", code, said, exitFailed)
-	}
+		s.ok("logout")
+		s.fails(exitDenied, "malla: you are not logged in", "trash", "list")
+		s.fails(exitDenied, "malla: you are not logged in", "tokens")
+		s.fails(exitDenied, "not logged in", "ls")
+		if out := s.ok("status"); strings.Contains(out, "ana") {
+			t.Errorf("status after logout: %q", out)
+		}
+		if _, said, code := s.run("wrong password\n", "login", "ana", "--password-stdin"); code != exitFailed ||
+			!strings.Contains(said, "wrong user name or password") {
+			t.Errorf("login with a wrong password: %d, %s, want code %v and \"wrong user name or password\" in said", code, said, exitFailed)
+		}
+		if _, said, code := s.run("correct horse\n", "login", "ana", "--password-stdin"); code != 0 {
+			t.Errorf("login with the right password: %d, %s, want code 0", code, said)
+		}
+		s.ok("trash", "list")
+
+		root := adminAt(t, node)
+		root.ok("put", got)
+		root.ok("convert", "song.wav", "mp3", "--priority", "high")
+	})
 }
 
 // TestTrashCommands deletes and restores as a person types it.
 func TestTrashCommands(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	if _, said, _ := s.run("", "trash"); !strings.Contains(said, "The trash is empty") {
-		t.Errorf("trash: %q, want \"The trash is empty\" in it", said)
-	}
-	s.ok("put", nodetest.File(t, "song.wav", tone(1, 440)))
-	if out, said, code := s.run("", "rm", "--yes", "song.wav"); code != 0 || out != "deleted song.wav\n" || !strings.Contains(said, "In the trash until 2") {
-		t.Errorf("rm: %d, %q, %q, want code 0 and out \"deleted song.wav\\n\" and \"In the trash until 2\" in said", code, out, said)
-	}
-	if out := s.ok("trash"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "GOES") {
-		t.Errorf("trash: %q, want \"song.wav\" and \"GOES\" in it", out)
-	}
-	s.ok("put", nodetest.File(t, "song.wav", tone(1, 220)))
-	if out, want := s.ok("trash", "restore", "song.wav"), "restored song (2).wav\n"; out != want {
-		t.Errorf("restore: %q, want %q", out, want)
-	}
-	s.fails(exitNotFound, "no such file in the trash", "trash", "restore", "song.wav")
-	s.ok("rm", "--yes", "song.wav")
-	s.ok("put", nodetest.File(t, "song.wav", tone(1, 330)))
-	s.ok("rm", "--yes", "song.wav", "song (2).wav")
-	s.fails(ExitUsage, "2 files with that name", "trash", "rm", "--yes", "song.wav")
-	s.fails(ExitUsage, "add --yes", "trash", "rm", "song (2).wav")
-	s.fails(ExitUsage, "add --yes", "trash", "empty")
-	if out, want := s.ok("trash", "rm", "--yes", "song (2).wav"), "deleted song (2).wav permanently\n"; out != want {
-		t.Errorf("trash rm: %q, want %q", out, want)
-	}
-	if out, want := s.ok("trash", "empty", "--yes"), "deleted 2 files permanently\n"; out != want {
-		t.Errorf("trash empty: %q, want %q", out, want)
-	}
-	if out, want := s.ok("trash", "--json"), "[]\n"; out != want {
-		t.Errorf("trash --json: %q, want %q", out, want)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		node := nodetest.New(t, 1).Node(0)
+		s := signUpAt(t, node.URL())
+		if _, said, _ := s.run("", "trash"); !strings.Contains(said, "The trash is empty") {
+			t.Errorf("trash: %q, want \"The trash is empty\" in it", said)
+		}
+		s.ok("put", nodetest.File(t, "song.wav", tone(1, 440)))
+		if out, said, code := s.run("", "rm", "--yes", "song.wav"); code != 0 || out != "deleted song.wav\n" ||
+			!strings.Contains(said, "In the trash until 2") {
+			t.Errorf("rm: %d, %q, %q, want code 0 and out \"deleted song.wav\\n\" and \"In the trash until 2\" in said", code, out, said)
+		}
+		if out := s.ok("trash"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "GOES") {
+			t.Errorf("trash: %q, want \"song.wav\" and \"GOES\" in it", out)
+		}
+		s.ok("put", nodetest.File(t, "song.wav", tone(1, 220)))
+		if out, want := s.ok("trash", "restore", "song.wav"), "restored song (2).wav\n"; out != want {
+			t.Errorf("restore: %q, want %q", out, want)
+		}
+		s.fails(exitNotFound, "no such file in the trash", "trash", "restore", "song.wav")
+		s.ok("rm", "--yes", "song.wav")
+		s.ok("put", nodetest.File(t, "song.wav", tone(1, 330)))
+		s.ok("rm", "--yes", "song.wav", "song (2).wav")
+		s.fails(ExitUsage, "2 files with that name", "trash", "rm", "--yes", "song.wav")
+		s.fails(ExitUsage, "add --yes", "trash", "rm", "song (2).wav")
+		s.fails(ExitUsage, "add --yes", "trash", "empty")
+		if out, want := s.ok("trash", "rm", "--yes", "song (2).wav"), "deleted song (2).wav permanently\n"; out != want {
+			t.Errorf("trash rm: %q, want %q", out, want)
+		}
+		if out, want := s.ok("trash", "empty", "--yes"), "deleted 2 files permanently\n"; out != want {
+			t.Errorf("trash empty: %q, want %q", out, want)
+		}
+		if out, want := s.ok("trash", "--json"), "[]\n"; out != want {
+			t.Errorf("trash --json: %q, want %q", out, want)
+		}
+	})
 }
 
 func TestPlaylistsAndAnotherPassword(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	s.ok("put", nodetest.File(t, "a.wav", tone(1, 440)), nodetest.File(t, "b.wav", tone(1, 220)))
-	if _, said, _ := s.run("", "playlist"); !strings.Contains(said, "No playlists") {
-		t.Errorf("playlist: %q, want \"No playlists\" in it", said)
-	}
-	order := func(out string) (names string) {
-		for _, line := range strings.Split(out, "\n")[1:] {
-			if fields := strings.Fields(line); len(fields) > 1 {
-				names += fields[1][:1]
+	simnet.Run(t, func(t *testing.T) {
+		node := nodetest.New(t, 1).Node(0)
+		s := signUpAt(t, node.URL())
+		s.ok("put", nodetest.File(t, "a.wav", tone(1, 440)), nodetest.File(t, "b.wav", tone(1, 220)))
+		if _, said, _ := s.run("", "playlist"); !strings.Contains(said, "No playlists") {
+			t.Errorf("playlist: %q, want \"No playlists\" in it", said)
+		}
+		order := func(out string) (names string) {
+			for _, line := range strings.Split(out, "\n")[1:] {
+				if fields := strings.Fields(line); len(fields) > 1 {
+					names += fields[1][:1]
+				}
 			}
+			return names
 		}
-		return names
-	}
-	nodetest.Eventually(t, "there is a playlist", func() error { // a new mesh agrees on its version first
-		if _, said, code := s.run("", "playlist", "add", "Niños", "a.wav", "b.wav"); code != 0 {
-			return errors.New(said)
+		nodetest.Eventually(t, "there is a playlist", func() error { // a new mesh agrees on its version first
+			if _, said, code := s.run("", "playlist", "add", "Niños", "a.wav", "b.wav"); code != 0 {
+				return errors.New(said)
+			}
+			return nil
+		})
+		if out := s.ok("playlist", "add", "Niños", "--first", "b.wav"); order(out) != "bab" {
+			t.Errorf("add: %q", out)
 		}
-		return nil
+		if out := s.ok("playlist", "drop", "Niños", "1"); order(out) != "ab" {
+			t.Errorf("drop: %q", out)
+		}
+		s.fails(ExitUsage, "no number 3", "playlist", "drop", "Niños", "3")
+		s.fails(exitNotFound, "no playlist", "playlist", "show", "other")
+		file := nodetest.File(t, "Copy.m3u", []byte(strings.ReplaceAll(s.ok("playlist", "export", "Niños"), "#PLAYLIST:", "#")+"c.wav\n"))
+		if out, said, code := s.run("", "playlist", "import", file); code != 0 || order(out) != "ab" ||
+			!strings.Contains(said, "c.wav is not in your library") {
+			t.Errorf("import: %d, %q, %q", code, out, said)
+		}
+		s.ok("playlist", "rm", "--yes", "Niños")
+		if _, said, code := s.run("correct horse\nbattery staple\n", "password", "--password-stdin"); code != 0 {
+			t.Errorf("password: %d, %q, want code 0", code, said)
+		}
+		if out := s.ok("playlist"); !strings.Contains(out, "Copy") || strings.Contains(out, "Niños") {
+			t.Errorf("playlist: %q", out)
+		}
+		lookAfterUsers(t, s, node)
 	})
-	if out := s.ok("playlist", "add", "Niños", "--first", "b.wav"); order(out) != "bab" {
-		t.Errorf("add: %q", out)
-	}
-	if out := s.ok("playlist", "drop", "Niños", "1"); order(out) != "ab" {
-		t.Errorf("drop: %q", out)
-	}
-	s.fails(ExitUsage, "no number 3", "playlist", "drop", "Niños", "3")
-	s.fails(exitNotFound, "no playlist", "playlist", "show", "other")
-	file := nodetest.File(t, "Copy.m3u", []byte(strings.ReplaceAll(s.ok("playlist", "export", "Niños"), "#PLAYLIST:", "#")+"c.wav\n"))
-	if out, said, code := s.run("", "playlist", "import", file); code != 0 || order(out) != "ab" || !strings.Contains(said, "c.wav is not in your library") {
-		t.Errorf("import: %d, %q, %q", code, out, said)
-	}
-	s.ok("playlist", "rm", "--yes", "Niños")
-	if _, said, code := s.run("correct horse\nbattery staple\n", "password", "--password-stdin"); code != 0 {
-		t.Errorf("password: %d, %q, want code 0", code, said)
-	}
-	if out := s.ok("playlist"); !strings.Contains(out, "Copy") || strings.Contains(out, "Niños") {
-		t.Errorf("playlist: %q", out)
-	}
-	lookAfterUsers(t, s, node)
 }
 
 // settings of the mesh are shown and changed by an administrator.
 func settings(t *testing.T, node *nodetest.Node) {
 	t.Helper()
 	node.Set(node.Admin(), map[string]any{"voters": 3})
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	if out := s.ok("settings", "trash-keep=14d", "limit_bytes=50GB", "cut-off=90s"); !regexp.MustCompile(`(?s)trash-keep +14d.*cut-off +1m30s.*limit-bytes +50 GB.*limit-jobs +none`).MatchString(out) {
+	s := adminAt(t, node)
+	out := s.ok("settings", "trash-keep=14d", "limit_bytes=50GB", "cut-off=90s")
+	if !regexp.MustCompile(`(?s)trash-keep +14d.*cut-off +1m30s.*limit-bytes +50 GB.*limit-jobs +none`).MatchString(out) {
 		t.Errorf("settings: %q", out)
 	}
 	if out := s.ok("settings", "limit-bytes=none"); !regexp.MustCompile(`limit-bytes +none`).MatchString(out) {
 		t.Errorf("settings: %q", out)
 	}
-	if out, said, code := s.run("swordfish\n", "settings", "oidc-client=malla", "oidc-secret=-"); code != 0 || !regexp.MustCompile(`oidc-secret +\(hidden\)`).MatchString(out) {
+	if out, said, code := s.run("swordfish\n", "settings", "oidc-client=malla", "oidc-secret=-"); code != 0 ||
+		!regexp.MustCompile(`oidc-secret +\(hidden\)`).MatchString(out) {
 		t.Errorf("settings: %d, %q, %q", code, out, said)
 	}
 	s.ok("users", "limit", "root", "bytes=2GB", "jobs=none")
@@ -377,52 +439,50 @@ func settings(t *testing.T, node *nodetest.Node) {
 func TestCanceledJob(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	settings(t, node)
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	s.ok("put", nodetest.File(t, "long.wav", tone(300, 150)))
-	var asked httpapi.Converting
-	if err := json.Unmarshal([]byte(s.ok("convert", "long.wav", "aac", "--json")), &asked); err != nil {
-		t.Fatal(err)
-	}
-	if out := s.ok("cancel", asked.JobID); out != "canceled "+asked.JobID+"\n" {
-		t.Errorf("cancel: %q, want %q", out, "canceled "+asked.JobID+"\n")
-	}
-	if out, want := s.ok("jobs"), "canceled"; !strings.Contains(out, want) {
-		t.Errorf("jobs: %q, want %q in it", out, want)
-	}
-	s.fails(exitFailed, "ended already", "cancel", asked.JobID)
-	if out := s.ok("job", asked.JobID); !strings.Contains(out, "long.wav to aac") || !strings.Contains(out, "canceled, 0%") || !strings.Contains(out, "given_up") {
-		t.Errorf("job: %q, want \"long.wav to aac\" and \"canceled, 0%%\" and \"given_up\" in it", out)
-	}
-	if out := s.ok("log", asked.JobID); !strings.HasPrefix(out, "long.wav to aac\n") || !strings.Contains(out, "canceled") {
-		t.Errorf("log: %q, want out with the prefix \"long.wav to aac\\n\" and \"canceled\" in out", out)
-	}
-	s.fails(exitFailed, "ended already", "priority", asked.JobID, "low")
-	if out := s.ok("retry", asked.JobID); out != "retried "+asked.JobID+"\n" {
-		t.Errorf("retry: %q, want %q", out, "retried "+asked.JobID+"\n")
-	}
-	if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%\n"; !strings.HasSuffix(out, want) || strings.Contains(out, "\x1b") {
-		t.Errorf("job --watch: %q, want plain lines that end with %q", out, want)
-	}
-	s.fails(exitFailed, "failed or was canceled", "retry", asked.JobID)
-	s.fails(exitNotFound, "no job with that id", "cancel", "NOSUCHJOB")
+	simnet.Run(t, func(t *testing.T) {
+		hold := e2e.NewTaskHold("convert")
+		nd := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Logger = hold.Logger() }).Node(0)
+		settings(t, nd)
+		s := signUpAt(t, nd.URL())
+		s.ok("put", nodetest.File(t, "long.wav", tone(3, 150)))
+		hold.Arm()
+		var asked httpapi.Converting
+		if err := json.Unmarshal([]byte(s.ok("convert", "long.wav", "aac", "--json")), &asked); err != nil {
+			t.Fatal(err)
+		}
+		if !hold.Wait() {
+			t.Fatal("the conversion has not started")
+		}
+		if out := s.ok("cancel", asked.JobID); out != "canceled "+asked.JobID+"\n" {
+			t.Errorf("cancel: %q, want %q", out, "canceled "+asked.JobID+"\n")
+		}
+		if out, want := s.ok("jobs"), "canceled"; !strings.Contains(out, want) {
+			t.Errorf("jobs: %q, want %q in it", out, want)
+		}
+		s.fails(exitFailed, "ended already", "cancel", asked.JobID)
+		if out := s.ok("job", asked.JobID); !strings.Contains(out, "long.wav to aac") || !strings.Contains(out, "canceled, 0%") ||
+			!strings.Contains(out, "given_up") {
+			t.Errorf("job: %q, want \"long.wav to aac\" and \"canceled, 0%%\" and \"given_up\" in it", out)
+		}
+		if out := s.ok("log", asked.JobID); !strings.HasPrefix(out, "long.wav to aac\n") || !strings.Contains(out, "canceled") {
+			t.Errorf("log: %q, want out with the prefix \"long.wav to aac\\n\" and \"canceled\" in out", out)
+		}
+		s.fails(exitFailed, "ended already", "priority", asked.JobID, "low")
+		if out := s.ok("retry", asked.JobID); out != "retried "+asked.JobID+"\n" {
+			t.Errorf("retry: %q, want %q", out, "retried "+asked.JobID+"\n")
+		}
+		if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%\n"; !strings.HasSuffix(out, want) || strings.Contains(out, "\x1b") {
+			t.Errorf("job --watch: %q, want plain lines that end with %q", out, want)
+		}
+		s.fails(exitFailed, "failed or was canceled", "retry", asked.JobID)
+		s.fails(exitNotFound, "no job with that id", "cancel", "NOSUCHJOB")
+	})
 }
 
 // People delete the original of a file that is there already.
 func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	song := nodetest.File(t, "song.wav", tone(2, 440))
-	s.ok("put", song)
 	for _, row := range []struct {
 		name string
 		lost int64 // bytes that a chunk has at least which is lost
@@ -431,31 +491,37 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 		{"all of it is lost", 0},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			if out, want := s.ok("put", song), "is already in the library"; !strings.Contains(out, want) {
-				t.Fatalf("before that: %q, want %q in it", out, want)
-			}
-			err := filepath.WalkDir(filepath.Join(node.Data(), "blobs", "chunks"), func(path string, d fs.DirEntry, err error) error {
-				if err != nil || d.IsDir() {
-					return err
+			simnet.Run(t, func(t *testing.T) {
+				node := nodetest.New(t, 1).Node(0)
+				s := signUpAt(t, node.URL())
+				song := nodetest.File(t, "song.wav", tone(2, 440))
+				s.ok("put", song)
+				if out, want := s.ok("put", song), "is already in the library"; !strings.Contains(out, want) {
+					t.Fatalf("before that: %q, want %q in it", out, want)
 				}
-				if info, err := d.Info(); err != nil || info.Size() < row.lost {
-					return err
+				err := filepath.WalkDir(filepath.Join(node.Data(), "blobs", "chunks"), func(path string, d fs.DirEntry, err error) error {
+					if err != nil || d.IsDir() {
+						return err
+					}
+					if info, err := d.Info(); err != nil || info.Size() < row.lost {
+						return err
+					}
+					return os.Remove(path)
+				})
+				if err != nil {
+					t.Fatal(err)
 				}
-				return os.Remove(path)
+				if out, want := s.ok("put", song), "song.wav\n"; out != want {
+					t.Errorf("put: %q, want %q", out, want)
+				}
+				if got := s.ok("get", "song.wav", "--output", "-"); got != string(tone(2, 440)) {
+					t.Errorf("it came back with %d bytes", len(got))
+				}
+				if out, want := s.ok("ls", "--names"), "song.wav\n"; out != want {
+					t.Errorf("the library has %q, want %q", out, want)
+				}
 			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if out, want := s.ok("put", song), "song.wav\n"; out != want {
-				t.Errorf("put: %q, want %q", out, want)
-			}
-			if got := s.ok("get", "song.wav", "--output", "-"); got != string(tone(2, 440)) {
-				t.Errorf("it came back with %d bytes", len(got))
-			}
 		})
-	}
-	if out, want := s.ok("ls", "--names"), "song.wav\n"; out != want {
-		t.Errorf("the library has %q, want %q", out, want)
 	}
 }
 
@@ -463,77 +529,67 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	var received atomic.Int64 // bytes of all PATCH requests
-	// Little may wait in the sockets: the node forgets it with the line.
-	narrow := &http.Transport{DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, addr)
-		if err == nil {
-			err = conn.(*net.TCPConn).SetWriteBuffer(64 << 10)
-		}
-		return conn, err
-	}}
-	defer narrow.CloseIdleConnections()
-	var interrupt atomic.Pointer[context.CancelFunc]
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var body io.Reader = r.Body
-		if r.Method == http.MethodPatch {
-			body = readerFunc(func(b []byte) (int, error) {
-				n, err := r.Body.Read(b)
-				if stop := interrupt.Load(); received.Add(int64(n)) > 5<<20 && stop != nil {
-					(*stop)()
-				}
-				return n, err
-			})
-		}
-		req, err := http.NewRequestWithContext(r.Context(), r.Method, node.URL()+r.URL.RequestURI(), body)
-		if err != nil {
-			t.Error(err)
-			return
-		}
-		req.Header, req.ContentLength = r.Header.Clone(), r.ContentLength
-		res, err := narrow.RoundTrip(req)
-		if err != nil {
-			w.WriteHeader(http.StatusBadGateway)
-			return
-		}
-		defer res.Body.Close()
-		for name, values := range res.Header {
-			w.Header()[name] = values
-		}
-		if at := res.Header.Get("Location"); at != "" {
-			w.Header().Set("Location", strings.TrimPrefix(at, node.URL()))
-		}
-		w.WriteHeader(res.StatusCode)
-		io.Copy(w, res.Body)
-	}))
-	defer proxy.Close()
+	simnet.Run(t, func(t *testing.T) {
+		node := nodetest.New(t, 1).Node(0)
+		var received atomic.Int64 // bytes of all PATCH requests
+		var interrupt atomic.Pointer[context.CancelFunc]
+		proxy := simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var body io.Reader = r.Body
+			if r.Method == http.MethodPatch {
+				body = readerFunc(func(b []byte) (int, error) {
+					n, err := r.Body.Read(b)
+					if stop := interrupt.Load(); received.Add(int64(n)) > 5<<20 && stop != nil {
+						(*stop)()
+					}
+					return n, err
+				})
+			}
+			req, err := http.NewRequestWithContext(r.Context(), r.Method, node.URL()+r.URL.RequestURI(), body)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			req.Header, req.ContentLength = r.Header.Clone(), r.ContentLength
+			res, err := simnet.Client(t).Transport.RoundTrip(req)
+			if err != nil {
+				w.WriteHeader(http.StatusBadGateway)
+				return
+			}
+			defer res.Body.Close()
+			for name, values := range res.Header {
+				w.Header()[name] = values
+			}
+			if at := res.Header.Get("Location"); at != "" {
+				w.Header().Set("Location", strings.TrimPrefix(at, node.URL()))
+			}
+			w.WriteHeader(res.StatusCode)
+			io.Copy(w, res.Body)
+		}))
+		defer proxy.Close()
 
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", proxy.URL); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	film := tone(700, 440) // 11 MB
-	path := nodetest.File(t, "long.wav", film)
-	ctx, cancel := context.WithCancel(t.Context())
-	s.env.ctx = ctx
-	interrupt.Store(&cancel)
-	s.fails(exitInterrupted, "interrupted", "put", path)
-	interrupt.Store(nil)
-	s.env.ctx = t.Context()
-	sent := received.Load()
+		s := signUpAt(t, proxy.URL)
+		film := tone(700, 440) // 11 MB
+		path := nodetest.File(t, "long.wav", film)
+		ctx, cancel := context.WithCancel(t.Context())
+		s.env.ctx = ctx
+		interrupt.Store(&cancel)
+		s.fails(exitInterrupted, "interrupted", "put", path)
+		interrupt.Store(nil)
+		s.env.ctx = t.Context()
+		sent := received.Load()
 
-	if out, want := s.ok("put", path), "long.wav\n"; out != want {
-		t.Errorf("put again: %q, want %q", out, want)
-	}
-	if received.Load()-sent >= int64(len(film)) {
-		t.Error("the second run began anew")
-	}
-	if out := s.ok("get", "long.wav", "-o", "-"); out != string(film) {
-		t.Errorf("%d bytes came back, sent were %d", len(out), len(film))
-	}
-	left, err := os.ReadFile(filepath.Join(s.env.ConfigDir, "uploads.json"))
-	if err != nil || strings.TrimSpace(string(left)) != "{}" {
-		t.Errorf("uploads.json: %s, %v", left, err)
-	}
+		if out, want := s.ok("put", path), "long.wav\n"; out != want {
+			t.Errorf("put again: %q, want %q", out, want)
+		}
+		if received.Load()-sent >= int64(len(film)) {
+			t.Error("the second run began anew")
+		}
+		if out := s.ok("get", "long.wav", "-o", "-"); out != string(film) {
+			t.Errorf("%d bytes came back, sent were %d", len(out), len(film))
+		}
+		left, err := os.ReadFile(filepath.Join(s.env.ConfigDir, "uploads.json"))
+		if err != nil || strings.TrimSpace(string(left)) != "{}" {
+			t.Errorf("uploads.json: %s, %v", left, err)
+		}
+	})
 }

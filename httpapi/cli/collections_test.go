@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -17,7 +16,10 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -139,23 +141,22 @@ func TestCollections(t *testing.T) {
 	for _, way := range ways {
 		t.Run(way, func(t *testing.T) {
 			suite.LongExcept(t, "put")
-			nd, s := nodetest.New(t, 1, nodetest.Looks).Node(0), newShell(t) // previews for the covers
-			admin := nd.Admin()
-			if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", nd.URL()); code != 0 {
-				t.Fatalf("login: %d, %s, want code 0", code, said)
-			}
-			args := map[string][]string{"put": {"put"}, "folder": {"folders", "add"}}[way]
-			_, said, code := s.run("", append(args, c.dir, "--as", "/")...)
-			if code != 0 {
-				t.Fatalf("exit code %d: %s, want code 0", code, said)
-			}
-			nodetest.Eventually(t, "the library has it all", func() error {
-				if way == "folder" {
-					said, _, _ = s.run("", "folders")
+			simnet.Run(t, func(t *testing.T) {
+				nd := nodetest.New(t, 1, nodetest.Looks).Node(0) // previews for the covers
+				admin, s := nd.Admin(), adminAt(t, nd)
+				args := map[string][]string{"put": {"put"}, "folder": {"folders", "add"}}[way]
+				_, said, code := s.run("", append(args, c.dir, "--as", "/")...)
+				if code != 0 {
+					t.Fatalf("exit code %d: %s, want code 0", code, said)
 				}
-				return errors.Join(c.check(admin), c.checkSaid(said))
+				nodetest.Eventually(t, "the library has it all", func() error {
+					if way == "folder" {
+						said, _, _ = s.run("", "folders")
+					}
+					return errors.Join(c.check(t, admin), c.checkSaid(said))
+				})
+				c.play(t, admin)
 			})
-			c.play(t, admin)
 		})
 	}
 }
@@ -208,21 +209,15 @@ func (c *collection) make(recipe string) []byte {
 	case "picture":
 		args = strings.Fields("-f lavfi -i color=red:s=64x64 -frames:v 1 -f mjpeg")
 	case "film":
-		args = strings.Fields(fmt.Sprintf("-f lavfi -i testsrc=s=64x48:r=25:d=%s -f lavfi -i sine=d=%[1]s -c:v mpeg2video -c:a mp2 -f %s", words[1], strings.Join(words[2:], " ")))
+		args = strings.Fields(fmt.Sprintf("-f lavfi -i testsrc=s=64x48:r=25:d=%s -f lavfi -i sine=d=%[1]s -c:v mpeg2video -c:a mp2 -f %s", words[1],
+			strings.Join(words[2:], " ")))
 	case "song":
 		args = strings.Fields(fmt.Sprintf("-f lavfi -i sine=d=%s -f %s", words[1], strings.Join(words[2:], " ")))
 	}
 	for _, tag := range tags[1:] {
 		args = append(args, "-metadata", strings.ReplaceAll(tag, "|", "\n"))
 	}
-	out := filepath.Join(c.t.TempDir(), "made")
-	said, err := exec.Command("ffmpeg", slices.Concat([]string{"-nostdin", "-v", "error"}, args, []string{out})...).CombinedOutput()
-	if err == nil {
-		c.made[recipe], err = os.ReadFile(out)
-	}
-	if err != nil {
-		c.t.Fatalf("%s: %v: %s", recipe, err, said)
-	}
+	c.made[recipe] = mediatest.Read(c.t, ffmpegtest.Make(c.t, "made", args...))
 	return c.made[recipe]
 }
 
@@ -261,7 +256,8 @@ func described(m httpapi.Media) string {
 	for _, part := range []struct {
 		format string
 		value  any
-	}{{" %v", m.Title}, {" %v", m.Year}, {" by %v", m.Artist}, {" of %v", m.Album}, {" disc %v", m.Disc}, {" track %v", m.Track}, {" and %v more", len(m.Parts)}} {
+	}{{" %v", m.Title}, {" %v", m.Year}, {" by %v", m.Artist}, {" of %v", m.Album}, {" disc %v", m.Disc}, {" track %v", m.Track},
+		{" and %v more", len(m.Parts)}} {
 		if part.value != "" && part.value != 0 {
 			text += fmt.Sprintf(part.format, part.value)
 		}
@@ -269,9 +265,9 @@ func described(m httpapi.Media) string {
 	return text
 }
 
-// items are those of the library by their paths.
-func (c *collection) items(client *httpapi.Client) (map[string]httpapi.Media, error) {
-	list, err := client.Media(c.t.Context(), httpapi.MediaQuery{})
+// libraryItems returns the items of the library by their paths.
+func libraryItems(t *testing.T, client *httpapi.Client) (map[string]httpapi.Media, error) {
+	list, err := client.Media(t.Context(), httpapi.MediaQuery{})
 	all := map[string]httpapi.Media{}
 	for _, m := range list.Items {
 		all[m.Path] = m
@@ -279,8 +275,8 @@ func (c *collection) items(client *httpapi.Client) (map[string]httpapi.Media, er
 	return all, err
 }
 
-func (c *collection) check(client *httpapi.Client) error {
-	items, err := c.items(client)
+func (c *collection) check(t *testing.T, client *httpapi.Client) error {
+	items, err := libraryItems(t, client)
 	for where, want := range c.files {
 		got := "-"
 		if m, ok := items[where]; ok {
@@ -290,7 +286,7 @@ func (c *collection) check(client *httpapi.Client) error {
 			err = errors.Join(err, fmt.Errorf("%s is %q, want %q", where, got, want))
 		}
 	}
-	list, failed := client.Albums(c.t.Context(), nil)
+	list, failed := client.Albums(t.Context(), nil)
 	var albums []string
 	for _, a := range list.Albums {
 		text := fmt.Sprintf("%s by %s: %d", a.Title, a.Artist, a.Count)
@@ -317,7 +313,7 @@ func (c *collection) checkSaid(said string) error {
 
 // play gets the first audio segment of what "plays", in the language behind that word.
 func (c *collection) play(t *testing.T, client *httpapi.Client) {
-	items, err := c.items(client)
+	items, err := libraryItems(t, client)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -337,7 +333,7 @@ func (c *collection) play(t *testing.T, client *httpapi.Client) {
 				t.Fatal(err)
 			}
 			req.Header.Set("Authorization", "Bearer "+client.Token)
-			res, err := http.DefaultClient.Do(req)
+			res, err := simnet.Client(t).Do(req)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,19 +12,23 @@ import (
 )
 
 func TestConfigThatOthersMayReadIsRefused(t *testing.T) {
-	s := loggedIn(t, "http://localhost:1")
+	song := []byte("a song")
+	url, _ := server(t, song, song)
+	s, get := loggedIn(t, url), []string{"get", "song", "-o", "-"}
+	s.ok(get...)
+
 	file := filepath.Join(s.env.ConfigDir, "config.json")
 	if err := os.Chmod(file, 0o640); err != nil {
 		t.Fatal(err)
 	}
-	s.fails(exitFailed, "chmod 600", "ls")
+	s.fails(exitFailed, "chmod 600", get...)
 	if err := os.WriteFile(file, []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Chmod(file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.fails(exitFailed, "log in again", "ls")
+	s.fails(exitFailed, "log in again", get...)
 }
 
 func TestServerNames(t *testing.T) {

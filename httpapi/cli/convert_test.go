@@ -39,7 +39,9 @@ func TestConvertSendsOnlyGivenOptions(t *testing.T) {
 		"--option a=b=c --crf=0":      `{"a":"b=c","crf":"0"}`,
 		"--option profile=main":       `{"profile":"main"}`,
 		"--loudness=-16 --quality=-1": `{"loudness":"-16","quality":"-1"}`,
-		"--from 0:30 --resolution 720p --size-mb 25": `{"from":"0:30","resolution":"720p","size_mb":"25"}`,
+		"--from 0:30 --resolution 720p --size-mb 25":                    `{"from":"0:30","resolution":"720p","size_mb":"25"}`,
+		"--per-scene --encoder-params ref=2 --encoder-params aq-mode=3": `{"encoder_params":"ref=2:aq-mode=3","per_scene":"true"}`,
+		"--audio 1:codec=aac,channels=2 --audio 1:codec=copy":           `{"audio":"1:codec=aac,channels=2;1:codec=copy"}`,
 		// All that scripts may say since there are flags for options.
 		"--resolution 720p --fps 25 --crf 23 --preset medium --video-codec libx264 --video-bitrate 2000k --encoder hardware --copy auto --size-mb 25 --bitrate 192k " +
 			"--audio-bitrate 128k --compression 5 --quality 5 --channels 2 --loudness=-16 --from 1 --to 2": `{"audio_bitrate":"128k","bitrate":"192k","channels":"2","compression":"5","copy":"auto","crf":"23",` +

@@ -45,7 +45,7 @@ func TestEstimateWritesNothing(t *testing.T) {
 }
 
 func TestTargetSSIMIsEstimatedAndReached(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.writeScene("a.mp4", 3)
 		flags := []string{"-o", "target_ssim=0.96", "--preset", "veryfast"}
@@ -61,7 +61,7 @@ func TestTargetSSIMIsEstimatedAndReached(t *testing.T) {
 }
 
 func TestSizeLimitIsFilledBySegments(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 		r.writeScene("a.mp4", 20)
 		job := r.transcodeJob("a.mp4", "b.mp4", "--size-mb", "0.4", "--preset", "veryslow")

@@ -88,7 +88,11 @@ func (c ImportCmd) read(env *Env) (*migrate.UserData, error) {
 		return nil, err
 	}
 	const patience = time.Minute // per request
-	return migrate.Read(env.ctx, migrate.Server{URL: c.From, User: c.User, Password: password, Client: &http.Client{Timeout: patience}})
+	client := &http.Client{Timeout: patience}
+	if env.HTTP != nil {
+		client.Transport = env.HTTP.Transport
+	}
+	return migrate.Read(env.ctx, migrate.Server{URL: c.From, User: c.User, Password: password, Client: client})
 }
 
 func (d *importResult) printSummary(env *Env) {

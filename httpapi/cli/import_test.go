@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -45,68 +45,72 @@ func navidrome(w http.ResponseWriter, r *http.Request) {
 func TestComingFromAnotherProgram(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	node := nodetest.New(t, 1).Node(0)
-	other := httptest.NewServer(http.HandlerFunc(navidrome))
-	t.Cleanup(other.Close)
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	s.ok("put", nodetest.File(t, "b.wav", tone(0.5, 220)))
-	if _, said, code := s.run("wrong\n", "import", other.URL, "-u", "bob", "--password-stdin"); code == 0 || !strings.Contains(said, "rejected this user name and password") {
-		t.Errorf("with a wrong name: %d, %s", code, said)
-	}
-	none := httptest.NewServer(http.NotFoundHandler())
-	t.Cleanup(none.Close)
-	if _, said, code := s.run("secret\n", "import", none.URL+"/x", "-u", "alice", "--password-stdin"); code == 0 || !strings.Contains(said, "no supported media server") {
-		t.Errorf("from something else: %d, %s, want code other than 0 and \"no supported media server\" in said", code, said)
-	}
-	bring := func() (done importResult) {
-		t.Helper()
-		out, said, code := s.run("secret\n", "import", other.URL, "-u", "alice", "--password-stdin", "--json")
-		if err := json.Unmarshal([]byte(out), &done); err != nil || code != 0 {
-			t.Fatalf("import: %d, %s, %s, want code 0", code, out, said)
+	simnet.Run(t, func(t *testing.T) {
+		node := nodetest.New(t, 1).Node(0)
+		other := simnet.NewServer(t, http.HandlerFunc(navidrome))
+		t.Cleanup(other.Close)
+		s := signUpAt(t, node.URL())
+		s.ok("put", nodetest.File(t, "b.wav", tone(0.5, 220)))
+		if _, said, code := s.run("wrong\n", "import", other.URL, "-u", "bob", "--password-stdin"); code == 0 ||
+			!strings.Contains(said, "rejected this user name and password") {
+			t.Errorf("with a wrong name: %d, %s", code, said)
 		}
-		return done
-	}
-	nodetest.Eventually(t, "the mesh has agreed on its version", func() error {
-		if _, said, code := s.run("", "playlist", "add", "Other", "b.wav"); code != 0 {
-			return errors.New(said)
+		none := simnet.NewServer(t, http.NotFoundHandler())
+		t.Cleanup(none.Close)
+		if _, said, code := s.run("secret\n", "import", none.URL+"/x", "-u", "alice", "--password-stdin"); code == 0 ||
+			!strings.Contains(said, "no supported media server") {
+			t.Errorf("from something else: %d, %s, want code other than 0 and \"no supported media server\" in said", code, said)
 		}
-		return nil
-	})
-	music := filepath.Join(t.TempDir(), "Music")
-	if err := errors.Join(os.MkdirAll(filepath.Join(music, "Niños", "One"), 0o700), os.WriteFile(filepath.Join(music, "Niños", "One", "01 - a.wav"), tone(1, 440), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	s.ok("put", "--yes", music)
-	if done := bring(); done.Program != "navidrome" || done.Files != 4 || done.Changed != 2 || done.Playlists != 1 || strings.Join(done.Missing, ", ") != "gone.mp3, Nobody" {
-		t.Errorf("the first time: %+v", done)
-	}
-	if done := bring(); done.Changed != 0 || done.Playlists != 0 {
-		t.Errorf("the second time: %+v, want Changed 0 and Playlists 0", done)
-	}
-	list := s.ok("ls", "--json")
-	for _, fact := range []string{`"plays":57`, `"rating":80`, `"favourite_at":"2020-01-02T03:04:05`, `"played_at":"2024-05-06T07:08:09Z"`, `"plays":3`} {
-		if !strings.Contains(list, fact) {
-			t.Errorf("the library lacks %s: %s", fact, list)
+		bring := func() (done importResult) {
+			t.Helper()
+			out, said, code := s.run("secret\n", "import", other.URL, "-u", "alice", "--password-stdin", "--json")
+			if err := json.Unmarshal([]byte(out), &done); err != nil || code != 0 {
+				t.Fatalf("import: %d, %s, %s, want code 0", code, out, said)
+			}
+			return done
 		}
-	}
-	if road := s.ok("playlist", "show", "Road"); strings.Index(road, "b.wav") > strings.Index(road, "01 - a.wav") {
-		t.Errorf("the playlist is\n%s", road)
-	}
+		nodetest.Eventually(t, "the mesh has agreed on its version", func() error {
+			if _, said, code := s.run("", "playlist", "add", "Other", "b.wav"); code != 0 {
+				return errors.New(said)
+			}
+			return nil
+		})
+		music := filepath.Join(t.TempDir(), "Music")
+		if err := errors.Join(os.MkdirAll(filepath.Join(music, "Niños", "One"), 0o700),
+			os.WriteFile(filepath.Join(music, "Niños", "One", "01 - a.wav"), tone(1, 440), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		s.ok("put", "--yes", music)
+		if done := bring(); done.Program != "navidrome" || done.Files != 4 || done.Changed != 2 || done.Playlists != 1 ||
+			strings.Join(done.Missing, ", ") != "gone.mp3, Nobody" {
+			t.Errorf("the first time: %+v", done)
+		}
+		if done := bring(); done.Changed != 0 || done.Playlists != 0 {
+			t.Errorf("the second time: %+v, want Changed 0 and Playlists 0", done)
+		}
+		list := s.ok("ls", "--json")
+		for _, fact := range []string{`"plays":57`, `"rating":80`, `"favourite_at":"2020-01-02T03:04:05`, `"played_at":"2024-05-06T07:08:09Z"`, `"plays":3`} {
+			if !strings.Contains(list, fact) {
+				t.Errorf("the library lacks %s: %s", fact, list)
+			}
+		}
+		if road := s.ok("playlist", "show", "Road"); strings.Index(road, "b.wav") > strings.Index(road, "01 - a.wav") {
+			t.Errorf("the playlist is\n%s", road)
+		}
 
-	// malla speaks the same to apps.
-	var phone httpapi.App
-	if err := json.Unmarshal([]byte(s.ok("apps", "add", "phone", "--json")), &phone); err != nil {
-		t.Fatal(err)
-	}
-	out, said, code := s.run(phone.Password+"\n", "import", node.URL()+"/#/songs", "-u", "ana", "--password-stdin", "--json")
-	var own importResult
-	if err := json.Unmarshal([]byte(out), &own); err != nil || own.Program != "malla" || own.Files != 2 || own.Changed != 0 || own.Playlists != 0 || len(own.Missing) > 0 {
-		t.Errorf("from itself: %d, %+v, %s", code, own, said)
-	}
-	if list, want := s.ok("apps"), "phone"; !strings.Contains(list, want) {
-		t.Errorf("the apps are %s, want %q in it", list, want)
-	}
+		// malla speaks the same to apps.
+		var phone httpapi.App
+		if err := json.Unmarshal([]byte(s.ok("apps", "add", "phone", "--json")), &phone); err != nil {
+			t.Fatal(err)
+		}
+		out, said, code := s.run(phone.Password+"\n", "import", node.URL()+"/#/songs", "-u", "ana", "--password-stdin", "--json")
+		var own importResult
+		if err := json.Unmarshal([]byte(out), &own); err != nil || own.Program != "malla" || own.Files != 2 || own.Changed != 0 || own.Playlists != 0 ||
+			len(own.Missing) > 0 {
+			t.Errorf("from itself: %d, %+v, %s", code, own, said)
+		}
+		if list, want := s.ok("apps"), "phone"; !strings.Contains(list, want) {
+			t.Errorf("the apps are %s, want %q in it", list, want)
+		}
+	})
 }

@@ -29,7 +29,7 @@ func TestPresetOfAUserHidesTheBuiltInAV1(t *testing.T) {
 			}
 		}
 		admin := newShell(t)
-		admin.env.HTTP, admin.env.Token = r.env.HTTP, r.mesh.Node(0).Admin().Token
+		admin.env.Token = r.mesh.Node(0).Admin().Token
 		admin.ok("presets", "save", "av1", "wav", "--everybody", "--server", r.mesh.Node(0).URL())
 		wantListed("everybody wav")
 		r.ok("presets", "save", "AV1", "mp3")

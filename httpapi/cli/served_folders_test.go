@@ -16,6 +16,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -30,11 +31,8 @@ type served struct {
 
 func newServed(t *testing.T) *served {
 	m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.LookEvery = 2, 300*time.Millisecond })
-	f := &served{t, m, m.Node(2), m.Node(0).Admin(), newShell(t)}
+	f := &served{t, m, m.Node(2), m.Node(0).Admin(), adminAt(t, m.Node(0))}
 	f.admin.Consistency = httpapi.Strong
-	if _, said, code := f.shell.run("correct horse\n", "login", "root", "--password-stdin", "--server", m.Node(0).URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
 	return f
 }
 
@@ -71,12 +69,14 @@ func (f *served) plays(song string, pitch float64) error {
 func TestAddingAMissingFolderFails(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	f := newServed(t)
-	dir := filepath.Join(t.TempDir(), "missing")
-	f.shell.fails(exitFailed, "cannot read "+dir, "folders", "add", dir, "--node", f.node.Name())
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		dir := filepath.Join(t.TempDir(), "missing")
+		f.shell.fails(exitFailed, "cannot read "+dir, "folders", "add", dir, "--node", f.node.Name())
 
-	lays(t, filepath.Join(dir, "late.wav"), tone(1, 220))
-	nodetest.Eventually(t, "the folder is scanned once it exists", func() error { return f.plays("late.wav", 220) })
+		lays(t, filepath.Join(dir, "late.wav"), tone(1, 220))
+		nodetest.Eventually(t, "the folder is scanned once it exists", func() error { return f.plays("late.wav", 220) })
+	})
 }
 
 // The commands wait for the copies that there should be: then the disk may be disconnected, and
@@ -84,30 +84,32 @@ func TestAddingAMissingFolderFails(t *testing.T) {
 func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	f := newServed(t)
-	dir := f.add("a.wav", 220, 2)
-	if out := f.shell.ok("status"); strings.Contains(out, "external folder") {
-		t.Errorf("status: %q, want no note about a folder that has copies", out)
-	}
-	if out, want := f.shell.ok("folders", "rm", dir), "you can disconnect its disk"; !strings.Contains(out, want) {
-		t.Errorf("rm: %q, want %q in it", out, want)
-	}
-	if err := errors.Join(os.RemoveAll(dir), f.plays("a.wav", 220)); err != nil {
-		t.Errorf("without its folder: %v", err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		dir := f.add("a.wav", 220, 2)
+		if out := f.shell.ok("status"); strings.Contains(out, "external folder") {
+			t.Errorf("status: %q, want no note about a folder that has copies", out)
+		}
+		if out, want := f.shell.ok("folders", "rm", dir), "you can disconnect its disk"; !strings.Contains(out, want) {
+			t.Errorf("rm: %q, want %q in it", out, want)
+		}
+		if err := errors.Join(os.RemoveAll(dir), f.plays("a.wav", 220)); err != nil {
+			t.Errorf("without its folder: %v", err)
+		}
 
-	dir = f.add("b.wav", 330, 1)
-	f.shell.ok("folders", "add", dir, "--node", f.mesh.Node(1).Name(), "--as", "again")
-	f.shell.fails(ExitUsage, "choose one with --node", "folders", "rm", dir)
-	f.shell.ok("folders", "rm", dir, "--node", f.mesh.Node(1).Name(), "--force")
-	f.shell.ok("nodes", "leave", f.node.Name())
-	f.node.Stop()
-	if err := errors.Join(os.RemoveAll(dir), f.plays("b.wav", 330)); err != nil {
-		t.Errorf("without its node: %v", err)
-	}
-	if all, err := f.admin.Sources(t.Context()); err != nil || len(all) > 0 {
-		t.Errorf("folders of a node that left: %+v, %v, want none", all, err)
-	}
+		dir = f.add("b.wav", 330, 1)
+		f.shell.ok("folders", "add", dir, "--node", f.mesh.Node(1).Name(), "--as", "again")
+		f.shell.fails(ExitUsage, "choose one with --node", "folders", "rm", dir)
+		f.shell.ok("folders", "rm", dir, "--node", f.mesh.Node(1).Name(), "--force")
+		f.shell.ok("nodes", "leave", f.node.Name())
+		f.node.Stop()
+		if err := errors.Join(os.RemoveAll(dir), f.plays("b.wav", 330)); err != nil {
+			t.Errorf("without its node: %v", err)
+		}
+		if all, err := f.admin.Sources(t.Context()); err != nil || len(all) > 0 {
+			t.Errorf("folders of a node that left: %+v, %v, want none", all, err)
+		}
+	})
 }
 
 // Files that nobody copies are listed first, and lost only by force. What should have copies
@@ -115,61 +117,66 @@ func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	f := newServed(t)
-	dir, name := f.add("alone.wav", 440, 0), f.node.Name()
-	if out, want := f.shell.ok("status"), "1 external folder has files that are only on "+name; !strings.Contains(out, want) {
-		t.Errorf("status: %q, want %q in it", out, want)
-	}
-	f.shell.fails(exitFailed, "alone.wav", "folders", "rm", dir)
-	f.shell.fails(exitFailed, "alone.wav", "nodes", "leave", name)
-	var p *httpapi.Problem
-	if err := f.admin.ForgetNode(t.Context(), name, httpapi.Safely); !errors.As(err, &p) || p.Status != http.StatusConflict || !strings.Contains(p.Detail, "alone.wav") {
-		t.Errorf("forget its node: %v", err)
-	}
-	if err := f.node.Leave(t.Context()); err == nil || !strings.Contains(err.Error(), "alone.wav") {
-		t.Errorf("its node leaves: %v, want an error and \"alone.wav\" in it", err)
-	}
-	nodes, err := f.admin.Nodes(t.Context())
-	for _, n := range nodes {
-		if err != nil || n.Draining != "" {
-			t.Errorf("after all that %s is %q: %v, want n.Draining empty", n.Name, n.Draining, err)
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		dir, name := f.add("alone.wav", 440, 0), f.node.Name()
+		if out, want := f.shell.ok("status"), "1 external folder has files that are only on "+name; !strings.Contains(out, want) {
+			t.Errorf("status: %q, want %q in it", out, want)
 		}
-	}
-	gone := func() {
-		t.Helper()
-		if _, err := f.admin.Info(t.Context(), "alone.wav"); err == nil {
-			t.Error("it is still in the library")
+		f.shell.fails(exitFailed, "alone.wav", "folders", "rm", dir)
+		f.shell.fails(exitFailed, "alone.wav", "nodes", "leave", name)
+		var p *httpapi.Problem
+		if err := f.admin.ForgetNode(t.Context(), name, httpapi.Safely); !errors.As(err, &p) || p.Status != http.StatusConflict ||
+			!strings.Contains(p.Detail, "alone.wav") {
+			t.Errorf("forget its node: %v", err)
 		}
-		if _, err := os.Stat(filepath.Join(dir, "alone.wav")); err != nil {
-			t.Errorf("the folder is not as it was: %v", err)
+		if err := f.node.Leave(t.Context()); err == nil || !strings.Contains(err.Error(), "alone.wav") {
+			t.Errorf("its node leaves: %v, want an error and \"alone.wav\" in it", err)
 		}
-	}
-	f.shell.ok("folders", "rm", dir, "--force")
-	gone()
-	dir = f.add("alone.wav", 440, 0)
-	copied := f.add("copied.wav", 550, 2)
-	f.shell.ok("nodes", "leave", name, "--force")
-	gone()
-	f.node.Stop()
-	if err := errors.Join(os.RemoveAll(copied), f.plays("copied.wav", 550)); err != nil {
-		t.Errorf("what should have copies: %v", err)
-	}
+		nodes, err := f.admin.Nodes(t.Context())
+		for _, n := range nodes {
+			if err != nil || n.Draining != "" {
+				t.Errorf("after all that %s is %q: %v, want n.Draining empty", n.Name, n.Draining, err)
+			}
+		}
+		gone := func() {
+			t.Helper()
+			if _, err := f.admin.Info(t.Context(), "alone.wav"); err == nil {
+				t.Error("it is still in the library")
+			}
+			if _, err := os.Stat(filepath.Join(dir, "alone.wav")); err != nil {
+				t.Errorf("the folder is not as it was: %v", err)
+			}
+		}
+		f.shell.ok("folders", "rm", dir, "--force")
+		gone()
+		dir = f.add("alone.wav", 440, 0)
+		copied := f.add("copied.wav", 550, 2)
+		f.shell.ok("nodes", "leave", name, "--force")
+		gone()
+		f.node.Stop()
+		if err := errors.Join(os.RemoveAll(copied), f.plays("copied.wav", 550)); err != nil {
+			t.Errorf("what should have copies: %v", err)
+		}
+	})
 }
 
 func TestFoldersAreScannedOnRequest(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	f := newServed(t)
-	if _, said, code := f.shell.run("", "folders", "scan"); code != 1 || !strings.Contains(said, "no such folder") {
-		t.Errorf("without folders: %d, %q, want code 1 and \"no such folder\" in said", code, said)
-	}
-	dir := f.add("a.wav", 220, 0)
-	for _, args := range [][]string{nil, {dir}, {"--node", f.node.Name()}} {
-		if out, want := f.shell.ok(append([]string{"folders", "scan"}, args...)...), "The scan has started"; !strings.Contains(out, want) {
-			t.Errorf("%v: %q, want %q in it", args, out, want)
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		if _, said, code := f.shell.run("", "folders", "scan"); code != 1 || !strings.Contains(said, "no such folder") {
+			t.Errorf("without folders: %d, %q, want code 1 and \"no such folder\" in said", code, said)
 		}
-	}
-	if got, want := stateOf(httpapi.Source{Scanning: true, Read: 3, ToRead: 9}), "scanning: 3 of 9 files read"; got != want {
-		t.Errorf("progress: %q, want %q", got, want)
-	}
+		dir := f.add("a.wav", 220, 0)
+		for _, args := range [][]string{nil, {dir}, {"--node", f.node.Name()}} {
+			if out, want := f.shell.ok(append([]string{"folders", "scan"}, args...)...), "The scan has started"; !strings.Contains(out, want) {
+				t.Errorf("%v: %q, want %q in it", args, out, want)
+			}
+		}
+		if got, want := stateOf(httpapi.Source{Scanning: true, Read: 3, ToRead: 9}), "scanning: 3 of 9 files read"; got != want {
+			t.Errorf("progress: %q, want %q", got, want)
+		}
+	})
 }

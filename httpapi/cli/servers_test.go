@@ -21,21 +21,10 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// signUpAt returns the shell of a new user. It also works in simulated time.
-func signUpAt(t *testing.T, servers string) *shell {
-	t.Helper()
-	s := newShell(t)
-	s.env.HTTP = simnet.Client(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", servers); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	return s
-}
-
 // withToken returns a shell on another machine, with a token of the user.
 func (s *shell) withToken(scope string) *shell {
 	script := newShell(s.t)
-	script.env.HTTP, script.env.Token = s.env.HTTP, strings.TrimSpace(s.ok("tokens", "add", scope, "--scope", scope))
+	script.env.Token = strings.TrimSpace(s.ok("tokens", "add", scope, "--scope", scope))
 	return script
 }
 
@@ -149,7 +138,7 @@ func TestFailoverWaitsForABusyNode(t *testing.T) {
 		defer one.Close()
 		defer two.Close()
 		s := newShell(t)
-		s.env.HTTP, s.env.Token = simnet.Client(t), "token"
+		s.env.Token = "token"
 		if s.ok("cancel", "job", "-s", one.URL+","+two.URL); changes.Load() != 1 {
 			t.Errorf("got %d changes, want 1", changes.Load())
 		}
@@ -206,29 +195,46 @@ func TestWatchOutlastsARestartAndFailsForACanceledJob(t *testing.T) {
 }
 
 func TestFailoverSendsNoTokenToAnAddressThatCannotBeChecked(t *testing.T) {
-	simnet.Run(t, func(t *testing.T) {
-		stranger := simnet.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			if r.Header.Get("Authorization") != "" {
-				t.Errorf("%s has the token", r.URL)
-			}
-		}))
-		defer stranger.Close()
-		var requests atomic.Int32
-		old := simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			if requests.Add(1) > 1 {
-				w.WriteHeader(http.StatusServiceUnavailable)
-				return
-			}
-			w.Header().Set(api.NodesHeader, stranger.URL) // without the id of the mesh
-			io.WriteString(w, "{}")
-		}))
-		defer old.Close()
-		s := newShell(t)
-		s.env.HTTP, s.env.Token = simnet.Client(t), "token"
-		for range 2 {
-			s.fails(exitUnavailable, "", "play", "--print", "a.wav", "-s", old.URL)
-		}
-	})
+	for name, mesh := range map[string]string{"the node does not name its mesh": "", "the address is in its mesh": "ours"} {
+		t.Run(name, func(t *testing.T) {
+			simnet.Run(t, func(t *testing.T) {
+				var hasToken atomic.Bool
+				second := simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					if r.Header.Get("Authorization") != "" {
+						hasToken.Store(true)
+					}
+					if r.URL.Path == "/version" {
+						io.WriteString(w, `{"mesh": "ours"}`)
+						return
+					}
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}))
+				defer second.Close()
+				var requests atomic.Int32
+				first := simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+					if requests.Add(1) > 1 {
+						w.WriteHeader(http.StatusServiceUnavailable)
+						return
+					}
+					w.Header().Set(api.NodesHeader, second.URL)
+					if mesh != "" {
+						w.Header().Set(api.MeshHeader, mesh)
+					}
+					io.WriteString(w, "{}")
+				}))
+				defer first.Close()
+
+				s := newShell(t)
+				s.env.Token = "token"
+				for range 2 {
+					s.fails(exitUnavailable, "", "play", "--print", "a.wav", "-s", first.URL)
+				}
+				if got, want := hasToken.Load(), mesh != ""; got != want {
+					t.Errorf("the second address has the token: got %v, want %v", got, want)
+				}
+			})
+		})
+	}
 }
 
 func TestFailoverWithATokenIgnoresALoginToAnEarlierMesh(t *testing.T) {

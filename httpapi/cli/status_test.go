@@ -9,6 +9,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -26,49 +27,45 @@ func (s *shell) statusShows(texts ...string) {
 	})
 }
 
-func statusShell(t *testing.T, nd *nodetest.Node) *shell {
-	s := newShell(t)
-	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", nd.URL()); code != 0 {
-		t.Fatalf("login: %d, %s, want code 0", code, said)
-	}
-	return s
-}
-
 func TestStatusOfANodeWithoutFFmpeg(t *testing.T) {
 	suite.Slow(t)
-	mesh := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
-		t.Setenv("PATH", t.TempDir())
-		cfg.FFmpeg = nil
+	simnet.Run(t, func(t *testing.T) {
+		mesh := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+			t.Setenv("PATH", t.TempDir())
+			cfg.FFmpeg = nil
+		})
+		signUpAt(t, mesh.Node(0).URL()).statusShows("0 of 1 can convert", "Broken", "FFmpeg is missing on node1")
 	})
-	statusShell(t, mesh.Node(0)).statusShows("0 of 1 can convert", "Broken", "FFmpeg is missing on node1")
 }
 
 func TestStatusWhileNodesDie(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	mesh := nodetest.New(t, 3)
-	admin, s := mesh.Node(0).Admin(), statusShell(t, mesh.Node(0))
-	mesh.Node(0).Set(admin, map[string]any{"cut_off": 10})
-	if _, err := admin.AddSource(t.Context(), api.NewSource{Dir: filepath.Dir(nodetest.File(t, "song.wav", tone(1, 440))), Owner: "ana"}); err != nil {
-		t.Fatal(err)
-	}
-	nodetest.Eventually(t, "the folder is scanned", func() error {
-		if out := s.ok("ls"); !strings.Contains(out, "song.wav") {
-			return fmt.Errorf("got %q", out)
+	simnet.Run(t, func(t *testing.T) {
+		mesh := nodetest.New(t, 3)
+		admin, s := mesh.Node(0).Admin(), signUpAt(t, mesh.Node(0).URL())
+		mesh.Node(0).Set(admin, map[string]any{"cut_off": 10})
+		if _, err := admin.AddSource(t.Context(), api.NewSource{Dir: filepath.Dir(nodetest.File(t, "song.wav", tone(1, 440))), Owner: "ana"}); err != nil {
+			t.Fatal(err)
 		}
-		return nil
-	})
-	s.statusShows(mesh.Node(0).URL(), "3 of 3 can convert")
+		nodetest.Eventually(t, "the folder is scanned", func() error {
+			if out := s.ok("ls"); !strings.Contains(out, "song.wav") {
+				return fmt.Errorf("got %q", out)
+			}
+			return nil
+		})
+		s.statusShows(mesh.Node(0).URL(), "3 of 3 can convert")
 
-	mesh.Node(0).Kill()
-	s.statusShows("2 of 3 can convert", "some files are unavailable")
+		mesh.Node(0).Kill()
+		s.statusShows("2 of 3 can convert", "some files are unavailable")
 
-	mesh.Node(1).Kill()
-	nodetest.Eventually(t, "the last node is cut off", func() error {
-		if _, _, code := s.run("", "ls"); code != exitUnavailable {
-			return fmt.Errorf("malla ls exits with %d", code)
-		}
-		return nil
+		mesh.Node(1).Kill()
+		nodetest.Eventually(t, "the last node is cut off", func() error {
+			if _, _, code := s.run("", "ls"); code != exitUnavailable {
+				return fmt.Errorf("malla ls exits with %d", code)
+			}
+			return nil
+		})
+		s.statusShows(mesh.Node(2).URL(), "node3, version", "read-only")
 	})
-	s.statusShows(mesh.Node(2).URL(), "node3, version", "read-only")
 }

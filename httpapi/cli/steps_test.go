@@ -21,6 +21,7 @@ import (
 	"malla/httpapi"
 	"malla/httpapi/s3/s3test"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
@@ -186,7 +187,7 @@ func (k *keeper) request(method, url string, body []byte, s3 bool, header ...str
 	} else {
 		req.SetBasicAuth(k.app.Username, k.app.Password)
 	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := simnet.Client(k.t).Do(req)
 	if err != nil {
 		k.t.Fatal(err)
 	}
@@ -209,7 +210,8 @@ func (k *keeper) write(how, prefix string, s3 bool) {
 // move moves or copies a file over another one.
 func (k *keeper) move(method string) {
 	from, to := k.place(), k.place()
-	if status := k.request(method, "/dav/"+from, nil, false, "Destination", "/dav/"+to, "Overwrite", "T"); status >= 300 && from != to && status != http.StatusNotFound && status != http.StatusConflict {
+	if status := k.request(method, "/dav/"+from, nil, false, "Destination", "/dav/"+to, "Overwrite", "T"); status >= 300 && from != to &&
+		status != http.StatusNotFound && status != http.StatusConflict {
 		k.t.Errorf("%s %s to %s: status %d", method, from, to, status)
 	}
 }
@@ -276,40 +278,43 @@ func (k *keeper) check() {
 func TestSyncLosesNoConfirmedVersion(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	k := &keeper{served: newServed(t), chance: suite.Rand(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"), confirmed: map[string]string{}}
-	var err error
-	if k.app, err = k.admin.AddApp(t.Context(), httpapi.NewApp{Name: "files", Files: true}); err != nil {
-		t.Fatal(err)
-	}
-	k.change(k.disk)
-	k.shell.ok("folders", "add", k.disk, "--as", "/", "--copies", "1", "--node", k.node.Name())
-	steps := []struct {
-		name string
-		take func()
-	}{
-		{"put", k.put}, {"put", k.put}, {"folder", k.serve}, {"folder", k.serve},
-		{"WebDAV", func() { k.write("WebDAV", "/dav/", false) }}, {"S3", func() { k.write("S3", "/s3/library/", true) }},
-		{"move", func() { k.move("MOVE") }}, {"copy", func() { k.move("COPY") }},
-		{"delete", k.remove}, {"remove folder", k.unserve},
-	}
-	defer func() {
-		if t.Failed() {
-			t.Log("steps: ", strings.Join(k.steps, ", "))
+	simnet.Run(t, func(t *testing.T) {
+		k := &keeper{served: newServed(t), chance: suite.Rand(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"),
+			confirmed: map[string]string{}}
+		var err error
+		if k.app, err = k.admin.AddApp(t.Context(), httpapi.NewApp{Name: "files", Files: true}); err != nil {
+			t.Fatal(err)
 		}
-	}()
-	k.serve()
-	for i := range 24 {
-		if i == 16 {
-			k.steps = append(k.steps, "a node leaves")
-			k.shell.ok("nodes", "leave", k.node.Name())
-			k.node.Stop()
-			if len(k.sources()) == 0 {
-				k.shell.ok("folders", "add", k.disk, "--as", "/", "--copies", "1", "--node", k.mesh.Node(1).Name())
+		k.change(k.disk)
+		k.shell.ok("folders", "add", k.disk, "--as", "/", "--copies", "1", "--node", k.node.Name())
+		steps := []struct {
+			name string
+			take func()
+		}{
+			{"put", k.put}, {"put", k.put}, {"folder", k.serve}, {"folder", k.serve},
+			{"WebDAV", func() { k.write("WebDAV", "/dav/", false) }}, {"S3", func() { k.write("S3", "/s3/library/", true) }},
+			{"move", func() { k.move("MOVE") }}, {"copy", func() { k.move("COPY") }},
+			{"delete", k.remove}, {"remove folder", k.unserve},
+		}
+		defer func() {
+			if t.Failed() {
+				t.Log("steps: ", strings.Join(k.steps, ", "))
 			}
+		}()
+		k.serve()
+		for i := range 24 {
+			if i == 16 {
+				k.steps = append(k.steps, "a node leaves")
+				k.shell.ok("nodes", "leave", k.node.Name())
+				k.node.Stop()
+				if len(k.sources()) == 0 {
+					k.shell.ok("folders", "add", k.disk, "--as", "/", "--copies", "1", "--node", k.mesh.Node(1).Name())
+				}
+			}
+			s := steps[k.chance.IntN(len(steps))]
+			k.steps = append(k.steps, s.name)
+			s.take()
 		}
-		s := steps[k.chance.IntN(len(steps))]
-		k.steps = append(k.steps, s.name)
-		s.take()
-	}
-	k.check()
+		k.check()
+	})
 }

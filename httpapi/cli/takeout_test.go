@@ -12,6 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 	"malla/node/nodetest/testlibrary"
 )
@@ -49,20 +50,23 @@ func contents(t *testing.T, dir string) []string {
 func TestTakeoutOfALibraryIsUnchanged(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	in := t.TempDir()
-	for name, data := range map[string][]byte{
-		"Series/S1/1.wav": tone(1, 440), "Series/S2/1.wav": tone(1, 220), "Series/S2/same.wav": tone(1, 440), "Series/cover.jpg": []byte("no real picture"),
-		"Ünï/AC\\DC & #1 100%?.wav": tone(1, 110), "Ünï/words.lrc": []byte("[00:01.00]la"), "top.wav": tone(1, 330), "notes": []byte("\x00\xff"),
-	} {
-		lays(t, filepath.Join(in, name), data)
-	}
-	leavesAsItCame(t, in, "Series/S2/1.wav")
+	simnet.Run(t, func(t *testing.T) {
+		in := t.TempDir()
+		for name, data := range map[string][]byte{
+			"Series/S1/1.wav": tone(1, 440), "Series/S2/1.wav": tone(1, 220), "Series/S2/same.wav": tone(1, 440), "Series/cover.jpg": []byte("no real picture"),
+			"Ünï/AC\\DC & #1 100%?.wav": tone(1, 110), "Ünï/words.lrc": []byte("[00:01.00]la"), "top.wav": tone(1, 330), "notes": []byte("\x00\xff"),
+		} {
+			lays(t, filepath.Join(in, name), data)
+		}
+		leavesAsItCame(t, in, "Series/S2/1.wav")
+	})
 }
 
 // lays writes a file that was last changed long ago.
 func lays(t *testing.T, path string, data []byte) {
 	t.Helper()
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, data, 0o600), os.Chtimes(path, time.Time{}, time.Date(2001, 2, 3, 4, 5, 6, 789e6, time.UTC))); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, data, 0o600),
+		os.Chtimes(path, time.Time{}, time.Date(2001, 2, 3, 4, 5, 6, 789e6, time.UTC))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -71,9 +75,11 @@ func lays(t *testing.T, path string, data []byte) {
 func TestTakeoutOfACollectionIsUnchanged(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	in := t.TempDir()
-	kept := testlibrary.Write(t, in)
-	leavesAsItCame(t, in, kept[slices.IndexFunc(kept, func(path string) bool { return strings.HasSuffix(path, ".mp3") })])
+	simnet.Run(t, func(t *testing.T) {
+		in := t.TempDir()
+		kept := testlibrary.Write(t, in)
+		leavesAsItCame(t, in, kept[slices.IndexFunc(kept, func(path string) bool { return strings.HasSuffix(path, ".mp3") })])
+	})
 }
 
 // leavesAsItCame brings a folder and an album in one file into a mesh, where somebody does
@@ -88,10 +94,7 @@ func leavesAsItCame(t *testing.T, in, one string) {
 	var before []string
 	for round, source := range []string{in, ""} {
 		node := nodetest.New(t, 1).Node(0)
-		s := newShell(t)
-		if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-			t.Fatalf("login: %d, %s, want code 0", code, said)
-		}
+		s := signUpAt(t, node.URL())
 		out := t.TempDir()
 		if source == "" {
 			source = filepath.Join(filepath.Dir(in), "out")
@@ -130,11 +133,13 @@ func leavesAsItCame(t *testing.T, in, one string) {
 			return
 		}
 		before = slices.Clone(got)
-		if list := got[slices.IndexFunc(got, func(f string) bool { return strings.HasPrefix(f, "Playlists/") })]; !strings.Contains(list, "#EXTVLCOPT:start-time=2.000\n../Live/live.wav\n") {
+		if list := got[slices.IndexFunc(got, func(f string) bool { return strings.HasPrefix(f, "Playlists/") })]; !strings.Contains(list,
+			"#EXTVLCOPT:start-time=2.000\n../Live/live.wav\n") {
 			t.Errorf("the playlist is %q", list)
 		}
 		extra := slices.DeleteFunc(got, func(f string) bool { return slices.Contains(want, f) })
-		if len(extra) != 3 || len(before) != len(want)+3 || !strings.HasPrefix(extra[0], "Playlists/Best_of (2).m3u8 ") || !strings.HasPrefix(extra[1], "Playlists/Best_of.m3u8 ") || !strings.HasPrefix(extra[2], "malla.json") {
+		if len(extra) != 3 || len(before) != len(want)+3 || !strings.HasPrefix(extra[0], "Playlists/Best_of (2).m3u8 ") ||
+			!strings.HasPrefix(extra[1], "Playlists/Best_of.m3u8 ") || !strings.HasPrefix(extra[2], "malla.json") {
 			t.Errorf("beside what came in, there are %q", extra)
 		}
 		if err := os.Rename(out, filepath.Join(filepath.Dir(in), "out")); err != nil {

@@ -17,6 +17,7 @@ import (
 	"malla/httpapi/cli/screen"
 	"malla/node"
 	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
@@ -35,11 +36,8 @@ func (r *transcodeRig) ffmpegOutput(file, options string, more ...string) []byte
 // makeMedia writes a file with FFmpeg.
 func (r *transcodeRig) makeMedia(file, options string, more ...string) {
 	r.t.Helper()
-	lays(r.t, r.at(file), nil)
-	args := slices.Concat([]string{"-nostdin", "-v", "error", "-y"}, more, strings.Fields(options), []string{r.at(file)})
-	if said, err := exec.CommandContext(r.t.Context(), "ffmpeg", args...).CombinedOutput(); err != nil {
-		r.t.Fatalf("ffmpeg %v: %v: %s", args, err, said)
-	}
+	made := ffmpegtest.Make(r.t, filepath.Base(file), append(more, strings.Fields(options)...)...)
+	lays(r.t, r.at(file), mediatest.Read(r.t, made))
 }
 
 // powerAt15kHz measures one second of the first channel of an audio track.
@@ -58,12 +56,11 @@ func (r *transcodeRig) powerAt15kHz(file string, track int) (power float64) {
 }
 
 func TestTranscodeSplitsRealFilmsAndKeepsTheirSound(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	tracks := map[string]int{"bluray": 3, "uhd": 2, "dvd": 2}
 	for _, shape := range testmedia.Shapes {
 		for processors, to := range map[int]string{2: "out.mp4 --crf 24 --preset veryslow", 64: "out.mkv --crf 24 --video-codec hevc --preset slower"} {
 			t.Run(fmt.Sprint(shape.Name, " on ", processors), func(t *testing.T) {
-				suite.LongExcept(t, "bluray_on_64")
 				withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
 					in, words := "in"+shape.Extension, strings.Fields(to)
 					if err := shape.Scaled(160).Write(t.Context(), r.at(in), 24); err != nil {
@@ -121,10 +118,7 @@ const blackPictures = `set -- "${@/trim=start_pts=0/drawbox=t=fill,trim=start_pt
 
 // writeStill writes a film that is split with the preset veryslow, but takes little time.
 func (r *transcodeRig) writeStill(name string) {
-	args := append(strings.Fields("-v error -f lavfi -i smptebars=s=320x180:d=14 -c:v mpeg4 -q:v 2 -g 25"), r.at(name))
-	if out, err := exec.CommandContext(r.t.Context(), "ffmpeg", args...).CombinedOutput(); err != nil {
-		r.t.Fatalf("%v: %s", err, out)
-	}
+	r.makeMedia(name, "-f lavfi -i smptebars=s=320x180:d=14 -c:v mpeg4 -q:v 2 -g 25")
 }
 
 func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
@@ -151,7 +145,7 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 					return
 				}
 				admin := newShell(t)
-				admin.env.HTTP, admin.env.Token = r.env.HTTP, r.mesh.Node(0).Admin().Token
+				admin.env.Token = r.mesh.Node(0).Admin().Token
 				faulty := func() string {
 					out, _, _ := admin.run("", "status", "--server", r.mesh.Node(0).URL())
 					return regexp.MustCompile(`FFmpeg on .* made wrong`).FindString(out)

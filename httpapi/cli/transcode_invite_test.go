@@ -9,6 +9,7 @@ import (
 
 	"malla/cluster/joincode"
 	"malla/httpapi/api"
+	"malla/node/nodetest/simnet"
 )
 
 func TestInviteInAMeshIsForAdministrators(t *testing.T) {
@@ -34,17 +35,19 @@ func TestInviteInAMeshIsForAdministrators(t *testing.T) {
 }
 
 func TestInviteMentionsANodeThatRunsHere(t *testing.T) {
-	data := t.TempDir()
-	t.Setenv("MALLA_DATA", data)
-	lays(t, filepath.Join(data, "node-id"), []byte("n1"))
-	r := newTranscodeRig(t, 1)
-	var said strings.Builder
-	env := r.env
-	env.Stderr, env.LocalURL = &said, func(string) (string, error) { return r.mesh.Node(0).URL(), nil }
-	env.StartNode = func(context.Context, string) (TempNode, error) { return TempNode{}, nil }
-	if _, err := (TranscodeCmd{}).startNode(&env); err != nil || !strings.Contains(said.String(), "malla login --server "+r.mesh.Node(0).URL()) {
-		t.Errorf("got %q, %v, want the way to use that node", said.String(), err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		data := t.TempDir()
+		t.Setenv("MALLA_DATA", data)
+		lays(t, filepath.Join(data, "node-id"), []byte("n1"))
+		r := newTranscodeRig(t, 1)
+		var said strings.Builder
+		env := r.env
+		env.Stderr, env.LocalURL = &said, func(string) (string, error) { return r.mesh.Node(0).URL(), nil }
+		env.StartNode = func(context.Context, string) (TempNode, error) { return TempNode{}, nil }
+		if _, err := (TranscodeCmd{}).startNode(&env); err != nil || !strings.Contains(said.String(), "malla login --server "+r.mesh.Node(0).URL()) {
+			t.Errorf("got %q, %v, want the way to use that node", said.String(), err)
+		}
+	})
 }
 
 func TestInviteesThatAreOffShareARow(t *testing.T) {

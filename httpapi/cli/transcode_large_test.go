@@ -345,6 +345,7 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 	}
 }
 
+// FFmpeg waits for the upload here, which would stop a simulated clock. So this test does not run beside the others.
 func TestLargeFilmHasItsAudioEncodedDuringItsUpload(t *testing.T) {
 	suite.Slow(t)
 	for _, event := range []string{"nothing", "the command stops", "the receiver dies"} {
@@ -410,14 +411,13 @@ func (f *filmRig) awaitAudioProgress() {
 }
 
 func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for name, row := range map[string]struct{ file, options string }{
 		"index at the end":   {"a.mp4", "-sn"},
 		"index at the start": {"a.mp4", "-sn -movflags +faststart"},
 		"cues at the start":  {"a.mkv", "-reserve_index_space 100000"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "index_at_the_end")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm(row.file, strings.Fields(row.options)...)
 				f.wantEarlyStart(f.transcodeJob(row.file, "b.mkv", splitFilm...))
@@ -504,7 +504,7 @@ func TestLargeFilmIsJoinedAgainIfItsNodeDiesInTheMiddleOfTheDownload(t *testing.
 }
 
 func TestLargeFilmHoldsUpNoOtherDuringItsUpload(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 		f.writeFilm("a.mkv")
 		other := newShell(t)

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,10 +13,8 @@ func TestTranscodeRepeatsOlderSurroundResultsOnce(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		records := transcodeRecords{dir: filepath.Join(r.env.ConfigDir, "transcoded")}
 		for layout, want := range map[string]string{"5.1": "converted", "stereo": "skipped"} {
-			in := r.at(layout + ".flac") // silence has a low bit rate with any node
-			if said, err := exec.Command("ffmpeg", "-f", "lavfi", "-i", "anullsrc=d=0.3:cl="+layout, in).CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, said)
-			}
+			r.makeMedia(layout+".flac", "-f lavfi -i anullsrc=d=0.3:cl="+layout) // silence has a low bit rate with any node
+			in := r.at(layout + ".flac")
 			for _, format := range []string{"m4a", "aac", "opus"} {
 				out := in + "." + format
 				r.ok("transcode", in, out)

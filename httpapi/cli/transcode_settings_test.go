@@ -39,7 +39,7 @@ func TestFlagErrorsUseTheSpellingOfFlags(t *testing.T) {
 }
 
 func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 		const scenes = "testsrc=s=160x96:d=7,gblur=sigma=3,format=yuv420p[a];testsrc2=s=160x96:d=7,noise=c0s=12:c0f=t[b];[a][b]concat"
 		lays(t, r.at("a.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "a.mkv",

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTranscodeSplitsEveryKindOfFilm(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, c := range []struct {
 		file, flags string
 		frames      int
@@ -19,7 +19,6 @@ func TestTranscodeSplitsEveryKindOfFilm(t *testing.T) {
 		{"a.ts", "--video-bitrate 150k", 600}, {"a.mkv", "--target-ssim 0.96", 600},
 	} {
 		t.Run(c.file+c.flags, func(t *testing.T) {
-			suite.LongExcept(t, "a.ts")
 			withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 				r.writeScene(c.file, 24)
 				job := r.transcodeJob(c.file, "b.mkv", strings.Fields("--preset veryslow "+c.flags)...)

@@ -105,7 +105,7 @@ func TestTranscodeTellsWhatItFoundInThePicture(t *testing.T) {
 }
 
 func TestSubtitleFilesKeepTheirTimesInMPEGStreams(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	const film = "-f lavfi -i color=s=320x180:r=25 -f lavfi -i sine=r=48000 -c:v mpeg2video -b:v 1M -minrate 1M -maxrate 1M -bufsize 100k -c:a mp2 "
 	for name, parts := range map[string][]string{
 		"in.ts":      {"-t 16"},
@@ -113,7 +113,6 @@ func TestSubtitleFilesKeepTheirTimesInMPEGStreams(t *testing.T) {
 		"spliced.ts": {"-t 8", "-t 8 -mpegts_start_pid 512 -tables_version 1 -output_ts_offset 8"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "in.ts")
 			withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 				var data []byte
 				for _, part := range parts {

@@ -46,7 +46,7 @@ func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeR
 func newTranscodeRig(t *testing.T, nodes int, changes ...func(int, *node.Config)) *transcodeRig {
 	r := &transcodeRig{mesh: nodetest.New(t, nodes, changes...), dir: t.TempDir(), hook: func(*http.Request) {}}
 	r.shell = signUpAt(t, r.mesh.Node(0).URL())
-	r.network, r.env.HTTP = cmp.Or(r.env.HTTP.Transport, http.DefaultTransport), &http.Client{Transport: r}
+	r.network, r.env.HTTP = cmp.Or(simnet.Client(t).Transport, http.DefaultTransport), &http.Client{Transport: r}
 	return r
 }
 

@@ -43,7 +43,7 @@ func wantYouTubeCaptions(t *testing.T, r *transcodeRig, film string, flags ...st
 }
 
 func TestWebVTTFileFromYouTubeKeepsItsCues(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		layYouTubeFilm(t, r)
 		wantYouTubeCaptions(t, r, "film.mkv", "--subtitle-file", r.at("film.en.vtt"))

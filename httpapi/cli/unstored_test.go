@@ -10,31 +10,33 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
 )
 
 func TestUnstoredFilesAreSentByPut(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	f := newServed(t)
-	dir := f.add("song.wav", 440, 1)
-	for _, want := range []bool{false, true} {
-		if said := f.shell.ok("put", dir); strings.Contains(said, "already in the library") != want {
-			t.Errorf("got %q, want it skipped: %v", said, want)
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		dir := f.add("song.wav", 440, 1)
+		for _, want := range []bool{false, true} {
+			if said := f.shell.ok("put", dir); strings.Contains(said, "already in the library") != want {
+				t.Errorf("got %q, want it skipped: %v", said, want)
+			}
 		}
-	}
-	f.shell.ok("folders", "change", dir, "--copies", "0")
-	if err := os.RemoveAll(dir); err != nil {
-		t.Fatal(err)
-	}
-	if err := f.plays("song.wav", 440); err != nil {
-		t.Errorf("without the original: %v", err)
-	}
+		f.shell.ok("folders", "change", dir, "--copies", "0")
+		if err := os.RemoveAll(dir); err != nil {
+			t.Fatal(err)
+		}
+		if err := f.plays("song.wav", 440); err != nil {
+			t.Errorf("without the original: %v", err)
+		}
+	})
 }
 
+// rclone needs real sockets and a real clock, so this test does not run beside the others, which encode.
 func TestUnstoredFilesAreSentByRclone(t *testing.T) {
-	suite.Slow(t)
-	t.Parallel()
 	suite.Tool(t, "rclone")
 	f, env := newServed(t), []string{"HOME=" + t.TempDir()}
 	rclone := func(args ...string) string {
@@ -55,14 +57,16 @@ func TestUnstoredFilesAreSentByRclone(t *testing.T) {
 		server := f.mesh.Node(0).URL()
 		for _, option := range []string{
 			"DAV_TYPE=webdav", "DAV_VENDOR=owncloud", "DAV_URL=" + server + "/dav/", "DAV_USER=" + app.Username, "DAV_PASS=" + rclone("obscure", app.Password),
-			"S3_TYPE=s3", "S3_PROVIDER=Other", "S3_LIST_CHUNK=1", "S3_ENDPOINT=" + server + "/s3", "S3_ACCESS_KEY_ID=" + app.ID, "S3_SECRET_ACCESS_KEY=" + app.Password,
+			"S3_TYPE=s3", "S3_PROVIDER=Other", "S3_LIST_CHUNK=1", "S3_ENDPOINT=" + server + "/s3", "S3_ACCESS_KEY_ID=" + app.ID,
+			"S3_SECRET_ACCESS_KEY=" + app.Password,
 		} {
 			env = append(env, "RCLONE_CONFIG_"+access+option)
 		}
 	}
 	pitch := 200.0
 	for _, protocol := range []string{"dav", "s3"} {
-		for _, command := range []string{"move", "move --size-only", "move --checksum", "move --update", "move --no-traverse", "move --fast-list", "moveto", "copy", "sync"} {
+		for _, command := range []string{"move", "move --size-only", "move --checksum", "move --update", "move --no-traverse", "move --fast-list", "moveto",
+			"copy", "sync"} {
 			pitch += 10
 			song := fmt.Sprint(pitch, ".wav")
 			dir := f.add(song, pitch, 0)

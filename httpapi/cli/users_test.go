@@ -10,6 +10,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // showsTheHouse has an administrator show ana's library to everybody, also to who only watches
@@ -76,12 +77,16 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	ana.fails(exitDenied, "administrator", "audit")
 	root.fails(exitFailed, "last administrator", "users", "lock", "root")
 
+	ana.ok("ls")
 	if out, want := root.ok("users", "lock", "ana"), "ana: locked\n"; out != want {
 		t.Errorf("lock: %q, want %q", out, want)
 	}
 	ana.fails(exitDenied, "", "ls")
 	if out, want := root.ok("users", "unlock", "ana"), "ana: user\n"; out != want {
 		t.Errorf("unlock: %q, want %q", out, want)
+	}
+	if said, code := login(ana, "battery staple", "ana"); code != 0 {
+		t.Errorf("login after unlocking: %d, %s, want code 0", code, said)
 	}
 	invitation := strings.TrimSpace(root.ok("users", "invite", "for Bob"))
 	if out, want := root.ok("users", "invite", "--list"), "for Bob"; !strings.Contains(out, want) {
@@ -93,7 +98,8 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	if out, want := root.ok("users", "role", "bob", "admin"), "bob: admin\n"; out != want {
 		t.Errorf("role: %q, want %q", out, want)
 	}
-	if out := root.ok("audit", "bob", "--kind", "role changed"); strings.Count(out, "\n") != 2 || !strings.Contains(out, "root") || !strings.Contains(out, "admin") {
+	if out := root.ok("audit", "bob", "--kind", "role changed"); strings.Count(out, "\n") != 2 || !strings.Contains(out, "root") ||
+		!strings.Contains(out, "admin") {
 		t.Errorf("the record of a changed role: %q", out)
 	}
 	guest.ok("users", "list")
@@ -111,7 +117,8 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	if out, want := root.ok("users", "restore", "ana"), "ana was restored"; !strings.Contains(out, want) {
 		t.Errorf("restore: %q, want %q in it", out, want)
 	}
-	if out, said, code := root.run("", "users", "rm", "--yes", "ana", "nobody", "bob"); code != exitNotFound || !strings.HasPrefix(out, "ana: deleted") || !strings.Contains(out, "\nbob: deleted") || !strings.Contains(said, "nobody: ") {
+	if out, said, code := root.run("", "users", "rm", "--yes", "ana", "nobody", "bob"); code != exitNotFound || !strings.HasPrefix(out, "ana: deleted") ||
+		!strings.Contains(out, "\nbob: deleted") || !strings.Contains(said, "nobody: ") {
 		t.Errorf("rm of several: %d, %q, %q", code, out, said)
 	}
 	root.fails(ExitUsage, "--yes", "users", "erase", "ana")
@@ -124,7 +131,7 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 // loginWithCode gives bob a second factor, and logs in and turns it off again.
 func loginWithCode(t *testing.T, s *shell, server string) {
 	t.Helper()
-	bob := &httpapi.Client{Base: server}
+	bob := &httpapi.Client{Base: server, HTTP: simnet.Client(t)}
 	if _, err := bob.Login(t.Context(), "bob", "correct horse"); err != nil {
 		t.Fatal(err)
 	}
@@ -159,6 +166,7 @@ func letScriptsIn(t *testing.T, s *shell, server string) {
 	script.ok("ls", "--server", server)
 	script.fails(exitDenied, "does not have the required scope", "rm", "--yes", "a.wav", "--server", server)
 	s.ok("tokens", "rm", "cron job")
+	script.fails(exitDenied, "", "ls", "--server", server)
 	if out, want := s.ok("sessions"), "this session"; !strings.Contains(out, want) {
 		t.Errorf("sessions: %q, want %q in it", out, want)
 	}
