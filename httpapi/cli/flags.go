@@ -89,14 +89,16 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 
 // offeredValues returns the choices of an option with any codec of a format.
 func offeredValues(f api.Format, name string) (values []string, taken bool) {
-	options := slices.Clone(f.Options)
-	for _, codec := range f.Codecs {
-		options = append(options, codec.Options...)
-	}
-	for _, o := range options {
-		if o.Name == name {
-			values, taken = append(values, o.Values...), true
+	add := func(options []api.FormatOption) {
+		for _, o := range options {
+			if o.Name == name {
+				values, taken = append(values, o.Values...), true
+			}
 		}
+	}
+	add(f.Options)
+	for _, codec := range f.Codecs {
+		add(codec.Options)
 	}
 	return values, taken
 }
