@@ -41,7 +41,7 @@ func TestALACIsLossless(t *testing.T) {
 }
 
 func TestSampleRateAndBitDepthAreSetWithoutNotes(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for _, codec := range []string{"pcm_s16le", "pcm_s32le"} {
 		in := ffmpegtest.Make(t, "in.wav", "-f", "lavfi", "-i", "sine=duration=0.5:sample_rate=96000", "-c:a", codec)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestSizeIsRefittedForTheChannelsThatComeLater(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	part := func(seconds, channels string) []byte {

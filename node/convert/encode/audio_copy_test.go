@@ -124,7 +124,7 @@ func mergedAgain(t *testing.T, in string) string {
 }
 
 func TestAudioIsCopiedIntoEveryAudioFormat(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for _, row := range []string{"m4a ac3", "m4a alac", "ogg libopus", "ogg flac", "opus libopus", "wav pcm_u8", "flac flac", "mp3 libmp3lame"} {
 		format, encoder, _ := strings.Cut(row, " ")

@@ -51,7 +51,7 @@ func TestAV1MeetsASizeLimit(t *testing.T) {
 	if len(codecs) == 0 {
 		t.Skip("FFmpeg has no AV1 encoder")
 	}
-	for _, codec := range suite.Rows(1, codecs) {
+	for _, codec := range suite.Size(codecs[:1], codecs) {
 		task := Task{Params: ffmpeg.Params{Input: in, Threads: 2},
 			Request: spectest.To("mp4", spec.Options{VideoCodec: codec, SizeMB: 0.06, Preset: "ultrafast"})}
 		if out := convert(t, r, task); out.Size < 42_000 {

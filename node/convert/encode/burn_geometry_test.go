@@ -45,7 +45,7 @@ func assScript(t *testing.T, frame, event string) string {
 }
 
 func TestBurnedTextKeepsItsShapeOnWidePixels(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	srt := mediatest.Write(t, "s.srt", []byte("1\n00:00:00,000 --> 00:00:01,000\nOOOOOOOO\n"))
 	for name, row := range map[string]struct {
 		subtitles string
@@ -56,7 +56,6 @@ func TestBurnedTextKeepsItsShapeOnWidePixels(t *testing.T) {
 		"ASS for the stored pixels": {assScript(t, "360x288", "0,0,0,,OOOOOOOO"), 512.0 / 360},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "SubRip")
 			t.Parallel()
 			square, wide := burnedBox(t, "512x288", row.subtitles, spec.Options{}), burnedBox(t, "360x288,setsar=64/45", row.subtitles, spec.Options{})
 			if shown := float64(wide.Dx()) * 512 / 360; !mediatest.Near(shown, row.stretch*float64(square.Dx()), 5) || wide.Dy() != square.Dy() {

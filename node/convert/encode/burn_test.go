@@ -80,7 +80,7 @@ func TestBurnAcceptsAnEmptyTrack(t *testing.T) {
 }
 
 func TestBitmapSubtitlesDoNotPreventSplitting(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for _, tracks := range []int{1, 32} {
 		in := ffmpegtest.Make(t, "in.mkv", slices.Concat(

@@ -194,7 +194,7 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 		{"hole.m4a", damageAudio, hole, spec.Options{}, "part_missing", 5, 3, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "hole.mkv", "garbled.mp4", "skipped.mkv")
+			suite.LongExcept(t, "hole.mkv", "garbled.mp4")
 			t.Parallel()
 			in, format := ffmpegtest.Make(t, row.name, strings.Fields(row.args)...), "mkv"
 			if row.change != nil {
@@ -226,12 +226,11 @@ func TestDamageIsAFlawWithItsTimes(t *testing.T) {
 }
 
 func TestDamageAfterAHoleHasTheTimeOfTheOriginal(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	twoHoles := func(b []byte) []byte { return zeroed(9, 10)(zeroed(2, 6)(b)) }
 	for name, codecs := range map[string]string{"in.ts": damageH264 + "-c:a ac3", "in.avi": "-c:v mjpeg -q:v 2 -c:a pcm_s16le"} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "in.avi")
 			film := strings.ReplaceAll(damageFilm, "d=12", "d=36") + codecs // the first hole is so long that FFmpeg closes it
 			in := mediatest.Write(t, name, twoHoles(mediatest.Read(t, ffmpegtest.Make(t, name, strings.Fields(film)...))))
 			for way, flaws := range flawsWholeAndSplit(t, in, "mkv", quickly) {
@@ -328,7 +327,7 @@ func TestDamageIsNotSeenInIntactFilms(t *testing.T) {
 		{"damage outside the range.mp4", damageFilm + damageH264, zeroed(8, 10), spec.Options{Preset: "ultrafast", From: 1, To: 6}},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "late_subtitle.mkv", "broadcast.ts")
+			suite.LongExcept(t, "late subtitle.mkv")
 			t.Parallel()
 			in := ffmpegtest.Make(t, row.name, strings.Fields(row.args)...)
 			if row.change != nil {

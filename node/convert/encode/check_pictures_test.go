@@ -38,7 +38,7 @@ func TestPicturesThatAreWrongAreRejected(t *testing.T) {
 }
 
 func TestPicturesOfOddFilmsRaiseNoAlarm(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	subtitled, shape := filepath.Join(t.TempDir(), "a.mkv"), testmedia.BluRay.Scaled(96)
 	shape.Megabits = 0

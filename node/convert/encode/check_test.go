@@ -80,7 +80,7 @@ func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
 }
 
 func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	args := []string{"-f", "lavfi", "-i", "color=s=32x32:r=5:d=1", "-f", "lavfi", "-i", "sine=d=1", "-map", "0"}
 	for i, code := range strings.Fields("cze deu ell fas fre isl nld rum slo zho de pt-BR") { // QuickTime spells all of them differently
@@ -97,6 +97,7 @@ func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
 }
 
 func TestCheckAcceptsTracksOfUnequalLength(t *testing.T) {
+	suite.Long(t)
 	const (
 		late  = "V:red:d=30:r=5 -itsoffset 25 A:600"
 		short = "V:red:d=6 A:600:d=6 A:300 -map 0 -map 1 -map 2"

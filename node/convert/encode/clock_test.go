@@ -14,7 +14,7 @@ import (
 
 // TestClockThatRestarts measures recordings that were put one behind the other.
 func TestClockThatRestarts(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	for _, name := range []string{"tv.ts", "camera.m2ts", "disc.vob", "old.mpg"} {

@@ -84,7 +84,7 @@ func TestRotatedFilmsAreTurned(t *testing.T) {
 }
 
 func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	lossy := []string{"mp3", "aac", "ogg"}
 	rows := []struct {
@@ -142,7 +142,7 @@ func TestSurroundFilmToOpus(t *testing.T) {
 
 func TestCoverAndTagsAreKept(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for _, cover := range []string{"c.jpg", "c.png"} {
 		path := ffmpegtest.SongWithCover(t, "a.mp3", cover)

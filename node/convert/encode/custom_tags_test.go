@@ -72,7 +72,7 @@ func TestTagsReachTheirPlacesFromEachFormatToEach(t *testing.T) {
 		inputs = append(inputs, convertedTo(t, r, first, format, spec.Options{}))
 		checkContains(t, inputs[len(inputs)-1], texts...)
 	}
-	for _, in := range suite.Rows(1, inputs) {
+	for _, in := range suite.Size(inputs[:1], inputs) {
 		for format := range places {
 			out := convertedTo(t, r, in, format, spec.Options{})
 			if got := mediatest.AllTags(mediatest.Read(t, out), ffmpegtest.Probe(t, r, out)); !maps.Equal(got, want) {
@@ -86,7 +86,7 @@ func TestTagsReachTheirPlacesFromEachFormatToEach(t *testing.T) {
 }
 
 func TestTagsOfOpusGainBecomeReplayGain(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	plain := ffmpegtest.Make(t, "a.opus", ffmpegtest.With(ffmpegtest.ToneArgs, "-metadata", "R128_TRACK_GAIN=-2560")...)
@@ -113,7 +113,7 @@ func TestTagsOfOpusGainBecomeReplayGain(t *testing.T) {
 }
 
 func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	first := ffmpegtest.Make(t, "a.mkv", slices.Concat([]string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=2"}, ffmpegtest.ToneArgs,
@@ -123,8 +123,8 @@ func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
 		metadataArgs(":s", "BPS-eng=7654321", "NUMBER_OF_FRAMES=7654321", "DURATION-eng=7654321", "_STATISTICS_TAGS-eng=7654321"),
 		metadataArgs(":s:v", "title=Wide"), metadataArgs(":s:a", "title=Español"), metadataArgs(":s:s", "title=Signs"))...)
 	want := mediatest.AllTags(mediatest.Read(t, first), ffmpegtest.Probe(t, r, first))
-	for _, in := range suite.Rows(1, []string{first, convertedTo(t, r, first, "mp4", spec.Options{}), convertedTo(t, r, first, "mov", spec.Options{})}) {
-		for _, format := range suite.Rows(2, []string{"mkv", "mp4", "mov", "webm"}) {
+	for _, in := range []string{first, convertedTo(t, r, first, "mp4", spec.Options{}), convertedTo(t, r, first, "mov", spec.Options{})} {
+		for _, format := range []string{"mkv", "mp4", "mov", "webm"} {
 			for how, out := range map[string]string{"whole": convertedTo(t, r, in, format, spec.Options{}), "split": splitTo(t, r, in, format)} {
 				info, names := ffmpegtest.Probe(t, r, out), ""
 				for _, s := range info.Streams {

@@ -54,7 +54,7 @@ func stripes(t testing.TB, r *ffmpeg.Runner, path string) float64 {
 }
 
 func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mp4", woven...)
 	if film, _ := ffmpegtest.Probe(t, r, in).Video(); !film.Interlaced || stripes(t, r, in) < 10 {

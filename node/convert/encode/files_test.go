@@ -38,7 +38,7 @@ func scattered(t *testing.T, p Task, files int) Task {
 }
 
 func TestInputInSeveralFilesIsOneFile(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for name, c := range map[string]struct{ input, format, options string }{
 		"song":             {ffmpegtest.Make(t, "tone.wav", ffmpegtest.ToneArgs...), "flac", `{}`},

@@ -81,7 +81,7 @@ func TestFrameRateThatVariesStaysSo(t *testing.T) {
 
 // x265 saves bits on frames that it takes for short. It records its settings in the video.
 func TestFrameRateReachesTheEncoder(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	srt := mediatest.Write(t, "s.srt", []byte("1\n00:00:00,100 --> 00:00:00,300\n.\n"))
 	for name, row := range map[string]struct{ args, burn string }{
 		"with burned text":      {"-i " + srt, "1"},

@@ -71,7 +71,7 @@ func exampleInfo(kind media.MediaKind) media.Info {
 
 func TestGenerateEveryFormat(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	dir := t.TempDir()
 	for _, f := range spec.Formats() {

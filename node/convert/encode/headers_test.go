@@ -44,7 +44,7 @@ func notesOf(t *testing.T, r *ffmpeg.Runner, in, format string, o spec.Options) 
 }
 
 func TestHeadersThatAreWrongOrRareDoNotStopAConversion(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	const film, song = "-f lavfi -i testsrc2=s=64x48:r=25:d=2 ", "-f lavfi -i sine=d=2 "
 	put := func(marker string, after int, value uint32) func([]byte) []byte {
 		return func(b []byte) []byte {
@@ -76,7 +76,6 @@ func TestHeadersThatAreWrongOrRareDoNotStopAConversion(t *testing.T) {
 		}, "flac", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "unknown_length.mp4", "too_short.flac", "too_long.flac", "bare_MPEG-2.mpg")
 			t.Parallel()
 			in := ffmpegtest.Make(t, row.name, strings.Fields(row.args)...)
 			if row.change != nil {
@@ -222,7 +221,7 @@ func TestSubtitlesInWebVTTAreReadFromMatroska(t *testing.T) {
 func TestHeadersOfBareVideoGiveItsRateAndLength(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	for _, muxer := range suite.Rows(2, []string{"h264", "mpeg2video", "m4v", "hevc"}) {
+	for _, muxer := range []string{"h264", "mpeg2video", "m4v", "hevc"} {
 		in := ffmpegtest.Make(t, "in", "-f", "lavfi", "-i", "color=s=64x64:r=30000/1001:d=4", "-f", muxer)
 		if info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), in); !mediatest.Near(info.Main().FPS, 29.97, 0.01) || !mediatest.Near(info.Duration, 4, 0.05) {
 			t.Errorf("%s: got %v frames per second for %v s, want 29.97 for 4", muxer, info.Main().FPS, info.Duration)

@@ -12,7 +12,7 @@ import (
 )
 
 func TestLanguagesSelectTracksWholeAndInSegments(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r, in := ffmpegtest.Runner(t), richFilm(t, "-g", "13")
 	for want, o := range map[string]spec.Options{
 		"a:aac:eng* s:subrip:fre": {AudioLanguages: "en", SubtitleLanguages: "fra"},

@@ -34,18 +34,12 @@ type matrix struct {
 	rows map[string]string // guarded by mu: input -> its lines of the table
 }
 
-// fixedMatrix maps inputs to the one format that each becomes in CI. Every format is made.
-var fixedMatrix = map[string]string{
-	"music with a cover": "mp3", "eight channels": "flac", "no sound": "wav", "damaged tail of MP4": "aac", "several sounds": "ogg",
-	"a start far from zero": "m4a", "reordered pictures": "mp4", "AVI": "avi", "open groups": "mkv", "variable rate without reordering": "webm",
-	"an edit list that begins between keys": "mov", "a live recording": "opus",
-}
-
 // Each kind of input goes to each format the way a node takes it, in pieces
 // where it can be cut, copied where it fits. Each output is looked at by
 // ffprobe, decoded as a whole and judged by a program that is not FFmpeg.
-// testdata/matrix.golden says which way each one goes. CI runs only [fixedMatrix].
+// testdata/matrix.golden says which way each one goes.
 func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
+	suite.Long(t)
 	for _, format := range slices.Sorted(maps.Keys(checkers)) {
 		suite.Tool(t, checkers[format].program)
 	}
@@ -54,17 +48,9 @@ func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	inputs := matrixInputs(t)
 	t.Run("from", func(t *testing.T) {
 		for _, in := range inputs {
-			fixed := slices.DeleteFunc(spec.Formats(), func(f spec.Format) bool { return f.Name != fixedMatrix[in.name] })
-			to := suite.Size(fixed, spec.Formats())
-			if *updateMatrix {
-				to = spec.Formats()
-			}
-			if len(to) == 0 {
-				continue
-			}
 			t.Run(strings.ReplaceAll(in.name, " ", "_"), func(t *testing.T) {
 				t.Parallel()
-				m.row(t, in, to)
+				m.row(t, in)
 			})
 		}
 	})
@@ -115,8 +101,8 @@ func (m *matrix) goldenCell(input, format string) (ways, row string) {
 	return strings.Fields(lines[0])[column], strings.Join(lines[:1+reasons], "")
 }
 
-// row converts one input to some formats.
-func (m *matrix) row(t *testing.T, row awkward, to []spec.Format) {
+// row converts one input to every format.
+func (m *matrix) row(t *testing.T, row awkward) {
 	in := ffmpegtest.Make(t, row.file, row.make...)
 	if row.spoil != nil {
 		if err := os.WriteFile(in, row.spoil(mediatest.Read(t, in)), 0o600); err != nil {
@@ -128,7 +114,7 @@ func (m *matrix) row(t *testing.T, row awkward, to []spec.Format) {
 		from.index = ffmpegtest.Index(t, m.runner, in, from.info)
 	}
 	lines, reasons := fmt.Sprintf("%-40s", row.name), ""
-	for _, f := range to {
+	for _, f := range spec.Formats() {
 		ways, why := m.cell(t, from, f)
 		lines += fmt.Sprintf(" %-10s", ways)
 		if why != "" && !strings.Contains(reasons, why) {

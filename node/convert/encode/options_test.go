@@ -114,7 +114,7 @@ var (
 
 func TestResolutionFitsAndNeverEnlarges(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	wide := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=854x480:rate=10:duration=0.5", "-c:v", "mpeg4", "-q:v", "5")
 	tall := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "testsrc=size=480x855:rate=10:duration=0.5", "-c:v", "ffv1", "-pix_fmt", "yuv444p")
@@ -141,7 +141,7 @@ func TestResolutionFitsAndNeverEnlarges(t *testing.T) {
 
 func TestFramesASecond(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mp4", countArgs...)
 	for _, row := range []struct {
@@ -164,7 +164,7 @@ func TestFramesASecond(t *testing.T) {
 
 func TestChannels(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	surround := ffmpegtest.Make(t, "in.wav", ffmpegtest.With(ffmpegtest.ToneArgs, "-af", "aformat=channel_layouts=5.1(side)")...)
 	stereo := ffmpegtest.Make(t, "in.wav", ffmpegtest.With(ffmpegtest.ToneArgs, "-ac", "2")...)
@@ -226,6 +226,7 @@ func TestLoudnessComesOut(t *testing.T) {
 		{film, "webm", `{"loudness": -23, "preset": "ultrafast", "resolution": "240p", "fps": 5}`, -23, 48000},
 	} {
 		t.Run(row.format+" "+row.raw, func(t *testing.T) {
+			suite.LongExcept(t, `mp3 {"loudness": -16}`, `flac {"loudness": -23, "from": 2, "to": 7}`, `mp4 {"loudness": -16, "preset": "ultrafast"}`)
 			t.Parallel()
 			out, path := asked(t, r, row.in, row.format, row.raw)
 			if got := loud(t, path); !mediatest.Near(got, row.want, 1) {

@@ -20,7 +20,7 @@ import (
 )
 
 func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	ffmpegtest.NeedEncoders(t, []string{"libwebp"})
 	r := ffmpegtest.Runner(t)
@@ -38,7 +38,7 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 	}
 	mp3, flac := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...)),
 		mediatest.Read(t, ffmpegtest.Make(t, "a.flac", ffmpegtest.ToneArgs...))
-	for _, row := range suite.Rows(1, []struct {
+	for _, row := range []struct {
 		name, kind string
 		data       []byte
 	}{
@@ -49,7 +49,7 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 		{"BMP", "image/bmp", picture("a.bmp", "")},
 		{"upside down", "image/jpeg", turned(3, ",hflip,vflip")},
 		{"on its side", "image/jpeg", turned(6, ",transpose=cclock")},
-	}) {
+	} {
 		block := bytes.Replace(mediatest.FrontCover(row.data, 0), []byte("\x0aimage/jpeg"), append([]byte{byte(len(row.kind))}, row.kind...), 1)
 		for from, data := range map[string][]byte{
 			"MP3":  append(mediatest.ID3Tag(3, 0, mediatest.ID3Frame(3, "APIC", 0, append([]byte("\x00"+row.kind+"\x00\x03\x00"), row.data...))), mp3...),

@@ -54,11 +54,10 @@ func TestSoundDoesNotClip(t *testing.T) {
 }
 
 func TestSoundKeepsSurroundBetweenStereo(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for _, codec := range []string{"ac3", "aac"} {
 		t.Run(codec, func(t *testing.T) {
-			suite.LongExcept(t, "ac3")
 			t.Parallel()
 			stereo := mediatest.Read(t, ffmpegtest.Make(t, "a."+codec,
 				"-f", "lavfi", "-i", "aevalsrc=0.3*sin(2*PI*300*t):c=stereo:s=48000:d=2", "-b:a", "384k"))

@@ -40,14 +40,15 @@ func TestSubtitlesKeepTimesPlacesAndFlags(t *testing.T) {
 		in := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "color=size=64x48:rate=10:duration=6",
 			"-f", "lavfi", "-i", "sine=duration=6", "-f", format, "-i", mediatest.Write(t, "signs", []byte(text)),
 			"-c:v", "mpeg4", "-g", "30", "-c:s", "copy", "-metadata:s:s", "language=spa", "-disposition:s", "forced+hearing_impaired")
-		for _, row := range suite.Rows(1, []struct {
+		rows := []struct {
 			to   spec.Request
 			want string
 		}{
 			{spectest.To("mp4", spec.Options{}), subtitlestest.SignsJoined}, {spectest.To("webm", spec.Options{}), subtitlestest.SignsPlaced},
 			{spectest.To("mkv", spec.Options{}), subtitlestest.SignsPlaced},
 			{spectest.To("webm", spec.Options{From: 2, To: 5}), "1-2 Tea &amp; <i>rolls</i>"},
-		}) {
+		}
+		for _, row := range suite.Size(rows[:1], rows) {
 			for _, out := range encode.BothWays(t, r, in, row.to) {
 				if s, cues := onlyCues(t, r, out); subtitlestest.CueList(cues) != row.want || s.Language != "spa" || !s.Forced || !s.HearingImpaired {
 					t.Errorf("%s in %s: got %s (%s, %s), want %s", format, filepath.Base(out), subtitlestest.CueList(cues), s.Language, s.Encode(), row.want)
@@ -59,7 +60,7 @@ func TestSubtitlesKeepTimesPlacesAndFlags(t *testing.T) {
 
 func TestSubtitlesFromClosedCaptions(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for name, encoder := range map[string]string{"in.ts": "mpeg2video", "in.mp4": "libx264"} {
 		in := encode.CaptionedVideo(t, name, encoder)
@@ -77,9 +78,9 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantHello(1, in, p.Output)
-		for _, c := range suite.Rows(2, []spec.Request{spectest.To("webm", spec.Options{}),
+		for _, c := range []spec.Request{spectest.To("webm", spec.Options{}),
 			spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), spectest.To("mp4", spec.Options{FPS: 24}),
-			spectest.To("mkv", spec.Options{VideoCodec: spec.X265.Name}), spectest.To("webm", spec.Options{From: 0.5})}) {
+			spectest.To("mkv", spec.Options{VideoCodec: spec.X265.Name}), spectest.To("webm", spec.Options{From: 0.5})} {
 			wantHello(1-c.From, encode.BothWays(t, r, in, c)...)
 		}
 		for format, lost := range map[string]bool{"webm": false, "avi": true} {

@@ -136,7 +136,7 @@ func TestTracksOfATransportStream(t *testing.T) {
 }
 
 func TestTracksOfAChainedOgg(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	for name, links := range map[string][2]string{
 		"Vorbis":            {"", ""},
@@ -148,7 +148,6 @@ func TestTracksOfAChainedOgg(t *testing.T) {
 		"one serial number": {"-fflags bitexact", "-fflags bitexact"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "another_format")
 			path := ffmpegtest.InARow(t, "in.ogg", "A:400 -metadata title=First "+links[0], "A:800 -metadata title=Second "+links[1])
 			info := wholeRecording{pitches: []int{400, 400, 800, 800}}.check(t, path)
 			out := encode.Converted(t, ffmpegtest.Runner(t), encode.Task{Params: ffmpeg.Params{Input: path}, Request: spectest.To("ogg", spec.Options{})})
@@ -171,7 +170,7 @@ func TestTracksOfAChainedOgg(t *testing.T) {
 }
 
 func TestTracksThatAreNotTheRecording(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	const (
 		cover = "V:blue:d=0.04 V:red A:600 -map 0 -map 1 -map 2 -c:v:0 "
@@ -189,7 +188,6 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 		"song.mkv":  song, "song.mp4": song,
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "cover.mp4", "empty.mkv")
 			want := wholeRecording{hues: "rr", pitches: []int{600, 600}}
 			if args == song {
 				want.hues = ""

@@ -50,18 +50,18 @@ func TestColorTagsThatFiltersRefuseAreStreamed(t *testing.T) {
 
 func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	want := media.Traits{Projection: media.Equirectangular, Sphere: media.Sphere{Pose: [3]int{90}, Bounds: [4]float64{0, 0, 0.25, 0.25}}, Stereo: "left_right"}
 	in := encode.VideoWith(t, "mp4", want)
-	for _, format := range suite.Rows(1, []string{"mp4", "mov", "mkv", "webm"}) {
+	for _, format := range []string{"mp4", "mov", "mkv", "webm"} {
 		encode.WantVideoTraits(t, r, want, encode.BothWays(t, r, in, spectest.To(format, spec.Options{}))...)
 		encode.WantVideoTraits(t, r, want, encode.BothWays(t, r, in, spectest.To(format, spec.Options{Resolution: "240p", Preset: "ultrafast"}))...)
 	}
 	encode.WantVideoTraits(t, r, want, streamed(t, r, in))
 
 	packed := ffmpegtest.Make(t, "packed.mp4", append(encode.PlainVideoArgs, "-x264-params", "frame-packing=4")...)
-	for _, format := range suite.Rows(1, []string{"mp4", "mkv", "webm"}) {
+	for _, format := range []string{"mp4", "mkv", "webm"} {
 		encode.WantVideoTraits(t, r, media.Traits{Stereo: "top_bottom"}, encode.BothWays(t, r, packed, spectest.To(format, spec.Options{}))...)
 	}
 	encode.WantVideoTraits(t, r, media.Traits{},
@@ -77,9 +77,9 @@ func TestVideoHeaderHasLightLevelsOnlyForHDR(t *testing.T) {
 		"-x265-params", "log-level=error:open-gop=0:master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(40000000,50):max-cll=3200,450")...)
 	inHeader := encode.BothWays(t, r, inSEI, spectest.To("webm", spec.Options{HDR: spec.HDRKeep, Preset: "ultrafast"}))
 	encode.WantVideoTraits(t, r, encode.HDR10, append(inHeader, inSEI)...)
-	for _, in := range suite.Rows(1, []string{inSEI, inHeader[1]}) {
+	for _, in := range suite.Size([]string{inSEI}, []string{inSEI, inHeader[1]}) {
 		sdr := []string{streamed(t, r, in)}
-		for _, format := range suite.Rows(1, []string{"mp4", "mkv"}) {
+		for _, format := range suite.Size([]string{"mp4"}, []string{"mp4", "mkv"}) {
 			for _, out := range encode.BothWays(t, r, in,
 				spectest.To(format, spec.Options{HDR: spec.HDRKeep, VideoCodec: spec.X265.Name, Resolution: "240p", Preset: "ultrafast"})) {
 				encode.WantVideoTraits(t, r, encode.HDR10, out, ffmpegtest.Make(t, "without-header.ts", "-i", out, "-c", "copy"))
@@ -119,7 +119,7 @@ func TestColoursOfABroadcastThatChangesToHD(t *testing.T) {
 
 func TestColoursLookTheSameInPlayers(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	const untagged = ",format=yuv420p,setparams=colorspace=unknown"
 	for name, row := range map[string]struct{ size, filter, codec string }{
@@ -131,7 +131,6 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 		"JPEG in HD":                 {"1280x720", "format=yuvj420p", "mjpeg"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "untagged_HD")
 			wantGreen := func(what string, got ...uint8) {
 				if !mediatest.Near(float64(got[0]), 20, 7) || !mediatest.Near(float64(got[1]), 200, 7) || !mediatest.Near(float64(got[2]), 60, 7) {
 					t.Errorf("%s: got %v, want [20 200 60]", what, got[:3])
@@ -169,7 +168,7 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 // TestLetterboxForAPictureThatChangesShape converts television that goes from one form to
 // another: of other pixels, and of another number of them.
 func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	part := func(size, aspect, begin string) []byte {
@@ -218,7 +217,7 @@ func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
 // TestEditListHidesTrimmedFrames: a film that was trimmed on a phone still has all from the key picture
 // before the cut on, and tells players to begin later. Here that part is dark.
 func TestEditListHidesTrimmedFrames(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	whole := ffmpegtest.Make(t, "whole.mp4", "-f", "lavfi", "-i", "color=black:size=64x48:rate=25:duration=1",

@@ -15,7 +15,7 @@ import (
 )
 
 func TestPurposesConvert(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	film := ffmpegtest.Make(t, "in.mp4", countArgs...)
 	for _, p := range spec.Purposes() {

@@ -144,7 +144,7 @@ func TestRecipesOfOtherTools(t *testing.T) {
 			audio: "dts,48000,2,1", subtitles: "subrip,0,0 subrip,0,1", settings: "crf=12.0"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "HandBrake_HQ_1080p30_Surround", "HandBrake_H.265_MKV_1080p30", "Av1an_with_two_audio_codecs", "Tdarr_CleanAudio")
+			suite.LongExcept(t, "Av1an with two audio codecs", "Tdarr CleanAudio")
 			t.Parallel()
 			paths, _ := wholeAndSplit(t, requested(t, discFilm(t, row.rate, 3), row.format, row.options))
 			for how, path := range paths {
@@ -174,7 +174,7 @@ func TestRecipesOfOtherTools(t *testing.T) {
 }
 
 func TestRecipeWithFilmGrainIsScoredWithoutIt(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=320x180:r=24:d=1,gblur=sigma=8,noise=c0s=9:c0f=t -f lavfi -i sine=d=1 -crf 8 -g 12")...)
 	p := requested(t, in, "mkv", `{"video_codec":"av1","preset":8,"tune":"vq","film_grain":25,"audio_codec":"copy"}`)
@@ -229,7 +229,7 @@ func TestAudioCodecsWorkInEveryFormatThatOffersThem(t *testing.T) {
 }
 
 func TestAudioTracksOfOneSourceKeepTheirOwnSettings(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	part := func(channels, begin string) []byte {
 		return mediatest.Read(t, ffmpegtest.Make(t, "part.ts", strings.Fields("-f lavfi -i testsrc2=s=160x96:d=2 -f lavfi -i sine=r=48000:d=2.016 "+
@@ -291,10 +291,9 @@ func fullestBuffer(t *testing.T, path string, rate float64) (most float64) {
 }
 
 func TestCeilingHoldsAcrossTheJoins(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, codec := range []string{"h264", "hevc", "av1"} {
 		t.Run(codec, func(t *testing.T) {
-			suite.LongExcept(t, "h264")
 			t.Parallel()
 			r := ffmpegtest.Runner(t)
 			in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=42,noise=c0s=30:c0f=t -preset ultrafast -crf 15 -g 24")...)
@@ -358,7 +357,7 @@ func TestCeilingExplainsPoorPictures(t *testing.T) {
 }
 
 func TestAudioCopyWithAGapCanBeJoined(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	in := ffmpegtest.Make(t, "in.mkv", strings.Fields(`-f lavfi -i testsrc2=s=160x96:d=5 -f lavfi -i sine=r=48000:d=5,aselect=not(between(t\,1\,3.5)) `+
 		"-preset ultrafast -g 10 -c:a ac3 -ac 6 -metadata:s:a title=Surround")...)

@@ -51,7 +51,7 @@ func TestScenesEachReachTheTarget(t *testing.T) {
 		{"VMAF", "in.mkv", "mkv", `"target_vmaf":95,"video_codec":"av1","preset":8,"audio_codec":"opus"`},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "H.264", "HEVC_from_a_broadcast")
+			suite.LongExcept(t, "HEVC from a broadcast")
 			t.Parallel()
 			r := ffmpegtest.Runner(t)
 			p := requested(t, threeScenes(t, row.in), row.format, `{"per_scene":true,`+row.options+`}`)

@@ -89,11 +89,12 @@ func TestSegmentAfterAGradualRefreshNeedsALongLeadIn(t *testing.T) {
 func TestSegmentsOfAFilmCutWithinAGOPEqualTheWhole(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	for _, args := range suite.Rows(1, []string{
+	encoders := []string{
 		"-c:v mpeg2video -g 15 -bf 2 -sc_threshold 1000000000",
 		"-c:v libx264 -preset veryfast -x264-params keyint=24:scenecut=0:open-gop=1:b-adapt=0",
 		"-c:v libx265 -preset ultrafast -x265-params pools=none:keyint=24:log-level=error",
-	}) {
+	}
+	for _, args := range suite.Size(encoders[:1], encoders) {
 		whole := mediatest.Write(t, "a.mkv", ffmpegtest.Blinking(t, "a.mkv", args))
 		checkSplitEqualsWhole(t, ffmpegtest.Make(t, "cut.mkv", "-ss", "1.3", "-i", whole, "-c", "copy"), "mkv", spec.Options{})
 	}

@@ -40,6 +40,7 @@ func TestSizeFitsAndIsUsed(t *testing.T) {
 		{grain, "mkv", `{"size_mb": 0.3, "preset": "ultrafast", "resolution": "240p"}`, 0.3},
 	} {
 		t.Run(row.format+" "+row.raw, func(t *testing.T) {
+			suite.LongExcept(t, `mp3 {"size_mb": 0.1}`, `mp4 {"size_mb": 0.25, "preset": "veryfast"}`)
 			t.Parallel()
 			out, _ := asked(t, r, row.in, row.format, row.raw)
 			share := float64(out.Size) / (row.size * 1e6)

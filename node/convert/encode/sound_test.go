@@ -98,7 +98,7 @@ func TestSoundKeepsItsPlaceAfterAGap(t *testing.T) {
 }
 
 func TestSoundKeepsItsPlaceAfterAPauseInAnMPEGStream(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	for name, codec := range map[string]string{"in.ts": "aac", "in.vob": "ac3", "in.mpg": "mp2"} {
 		in := ffmpegtest.Make(t, name, ffmpegtest.TinyArgs("25", "18", "-f", "lavfi", "-i", "aevalsrc='gte(t,17)*0.5*sin(6283*t)':s=48000:d=18",
@@ -135,7 +135,7 @@ func TestSoundOfMP3KeepsEveryFrameWhenItsChannelsChange(t *testing.T) {
 }
 
 func TestSoundOfATrimmedPartHasItsOwnChannels(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	for _, channels := range [][2]int{{2, 6}, {6, 2}} {
@@ -143,10 +143,10 @@ func TestSoundOfATrimmedPartHasItsOwnChannels(t *testing.T) {
 			return mediatest.Read(t, ffmpegtest.Make(t, "part.ac3", "-f", "lavfi", "-i", "sine=d=3:r=48000", "-ac", fmt.Sprint(channels[i])))
 		}
 		raw := mediatest.Write(t, "in.ac3", slices.Concat(part(0), part(1), part(1)))
-		for _, name := range suite.Rows(1, []string{"in.ts", "in.mka"}) {
+		for _, name := range []string{"in.ts", "in.mka"} {
 			in := ffmpegtest.Make(t, name, "-i", raw, "-c", "copy")
 			for i, o := range []spec.Options{{To: 2}, {From: 7, Loudness: -16}} {
-				for _, format := range suite.Rows(1, []string{"flac", "ogg"}) {
+				for _, format := range []string{"flac", "ogg"} {
 					if got, _ := convertedSound(t, r, in, format, o); got.Channels != channels[i] {
 						t.Errorf("part %d of %v in %s to %s has %d channels", i+1, channels, name, format, got.Channels)
 					}

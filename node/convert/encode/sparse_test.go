@@ -104,7 +104,7 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 }
 
 func TestSegmentOfARemuxHasTheBytesThatFFmpegProbes(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r, in, shape := ffmpegtest.Runner(t), filepath.Join(t.TempDir(), "film.mkv"), testmedia.BluRay.Scaled(72)
 	shape.Megabits = 2 // like the logos at the start of a film
 	if err := shape.Write(t.Context(), in, 30); err != nil {

@@ -167,7 +167,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 }
 
 func TestPiecesOfSVTKeepItsQualityAtItsOwnKeyframes(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	if !r.Has(spec.SVTAV1.Name) {

@@ -57,7 +57,7 @@ func tracks(info media.Info) string {
 }
 
 func TestStreamsAreAllCarried(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	in := richFilm(t)
 	info := ffmpegtest.Probe(t, r, in)
@@ -89,7 +89,7 @@ func TestStreamsAreAllCarried(t *testing.T) {
 
 func TestSubtitlesBecomeTheTargetsKind(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	srt := mediatest.Write(t, "s.srt", []byte(subRip))
 	rows := []struct{ name, encoder, mkv string }{

@@ -55,7 +55,7 @@ func TestTimingOfALongStillFrameIsNotDamage(t *testing.T) {
 
 func TestAnAVIOfKeyPicturesIsCutRight(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "keys.avi", ffmpegtest.TinyArgs("25", "0.4", "-c:v", "mjpeg", "-pix_fmt", "yuvj420p")...)
 	inPieces(t, r, in, "mp4")

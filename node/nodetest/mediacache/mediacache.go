@@ -14,7 +14,6 @@ import (
 	"regexp"
 	"sync"
 	"testing"
-	"time"
 
 	"malla/node/nodetest/suite"
 )
@@ -71,8 +70,15 @@ func (c cache) write(ctx context.Context, path string, args []string) error {
 			return nil // a cache that cannot be written only costs time
 		}
 	}
-	os.Chtimes(entry, time.Now(), time.Now()) // .ci/test removes files that are no longer used
-	return os.WriteFile(path, data, 0o644)
+	if err := os.WriteFile(path, data, 0o644); err != nil {
+		return err
+	}
+
+	// .ci/test removes files that are no longer used. The time is that of the disk, because the test's may be simulated.
+	if written, err := os.Stat(path); err == nil {
+		os.Chtimes(entry, written.ModTime(), written.ModTime())
+	}
+	return nil
 }
 
 func (c cache) run(ctx context.Context, path string, args []string) error {

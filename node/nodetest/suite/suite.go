@@ -103,6 +103,3 @@ func Rand(t testing.TB) *rand.Rand {
 	name.Write([]byte(t.Name()))
 	return rand.New(rand.NewPCG(Seed(t), name.Sum64()))
 }
-
-// Rows is temporary.
-func Rows[T any](n int, rows []T) []T { return Size(rows[:n], rows) }
