@@ -356,7 +356,7 @@ func flashesIn(t *testing.T, path string) (flashes []float64) {
 }
 
 func TestSyncOfMP2ThatChangesItsSampleRate(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, rates := range [][3]int{{48000, 32000, 48000}, {48000, 48000, 32000}, {32000, 48000, 44100}} {
 		for _, second := range []string{"stereo", "mono"} {
 			t.Run(fmt.Sprint(rates, second), func(t *testing.T) {
@@ -390,7 +390,7 @@ func TestSyncOfTrimmedMP2ThatChangesItsSampleRate(t *testing.T) {
 }
 
 func TestSyncOfATrimmedPartWithFewerChannels(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, first := range []string{"stereo", "5.1"} {
 		rec := recording{container: "mkv", codec: "ac3"}
 		for _, layout := range []string{first, "mono", "mono"} {
