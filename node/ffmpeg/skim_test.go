@@ -122,7 +122,7 @@ func TestHeadersThatLie(t *testing.T) {
 	suite.Slow(t)
 	r, dir := ffmpegtest.Runner(t), madeSongs(t)
 	draw := rand.New(rand.NewPCG(1, 2)) // the same damage each time: who changes a reader tries more
-	for range 300 {
+	for range suite.Size(40, 300) {
 		file := skimmable[draw.IntN(len(skimmable))].file
 		data := mediatest.Read(t, filepath.Join(dir, file))
 		what := file
