@@ -132,7 +132,7 @@ func TestAdviceAndNotesComeOnceForManyFiles(t *testing.T) {
 }
 
 func TestAdviceComesDuringTheUploadOfALargeFilm(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 		f.writeFilm("a.mkv")
 		ctx, cancel := context.WithCancel(t.Context())

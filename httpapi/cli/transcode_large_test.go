@@ -48,8 +48,11 @@ type filmRig struct {
 
 const filmSeconds = 24
 
-// splitFilm makes a new mesh split even a tiny picture.
-var splitFilm = []string{"--preset", "veryslow", "--crf", "24"}
+// These flags make a new mesh split even a tiny picture. Each segment costs two starts of FFmpeg.
+var (
+	splitFilm   = []string{"--preset", "slower", "--crf", "24"}
+	splitFinely = []string{"--preset", "veryslow", "--crf", "24"} // into twice as many segments
+)
 
 func withFilmRig(t *testing.T, nodes int, test func(*testing.T, *filmRig), changes ...func(int, *node.Config)) {
 	f, tools := &filmRig{}, ffmpegtest.FastSegments(t, "ultrafast", "")
@@ -317,6 +320,16 @@ func tasksOf(job api.Job, kind string) []api.Task {
 	return slices.DeleteFunc(slices.Clone(job.Tasks), func(k api.Task) bool { return k.Kind != kind })
 }
 
+// fastAAC makes the nodes use the fast coder of FFmpeg for AAC, which needs a third of the time.
+func fastAAC(t *testing.T) func(int, *node.Config) {
+	const script = `#!/bin/bash
+[[ $* != *"-c:a:0 aac "* ]] || set -- "${@:1:$#-1}" -aac_coder fast "${!#}"
+exec '%s' "$@"`
+	tools := ffmpegtest.FastSegments(t, "ultrafast", "")
+	tools.FFmpeg = ffmpegtest.Script(t, "ffmpeg", fmt.Sprintf(script, tools.FFmpeg))
+	return func(_ int, cfg *node.Config) { cfg.FFmpeg = tools }
+}
+
 func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 	suite.Slow(t)
 	for _, nodes := range []int{3, 6, 12} {
@@ -324,7 +337,7 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 			suite.LongExcept(t, "6")
 			withFilmRig(t, nodes, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv")
-				job := f.transcodeJob("a.mkv", "b.mp4", splitFilm...)
+				job := f.transcodeJob("a.mkv", "b.mp4", splitFinely...)
 				f.wantEarlyStart(job)
 				time.Sleep(20 * time.Second) // simulated; repair must not move anything either
 				// Besides the film, it sends the extract, which in such a short film is mostly the probed start.
@@ -340,17 +353,16 @@ func TestLargeFilmIsEncodedDuringItsUploadAndSentOnce(t *testing.T) {
 					}
 				}
 				f.wantRightFilm("a.mkv", "b.mp4")
-			})
+			}, fastAAC(t))
 		})
 	}
 }
 
 // FFmpeg waits for the upload here, which would stop a simulated clock. So this test does not run beside the others.
 func TestLargeFilmHasItsAudioEncodedDuringItsUpload(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, event := range []string{"nothing", "the command stops", "the receiver dies"} {
 		t.Run(event, func(t *testing.T) {
-			suite.LongExcept(t, "nothing")
 			f, tools := &filmRig{fast: true}, ffmpegtest.FastSegments(t, "ultrafast", "")
 			f.transcodeRig = newTranscodeRig(t, 3, func(_ int, cfg *node.Config) { cfg.FFmpeg, cfg.Slots = tools, 1 })
 			f.network = slowLine{f, f.network}
@@ -428,14 +440,13 @@ func TestLargeFilmBeginsEarlyInOtherShapes(t *testing.T) {
 }
 
 func TestLargeFilmWaitsForItsUploadIfItMust(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	const gap = `-bsf:v setts=pts=PTS+if(between(PTS\,15080\,15300)\,12\,0)` // the cues do not show that some frames are late
 	for name, row := range map[string]struct {
 		options, flags string
 		jobs           int
 	}{"uneven frames": {gap, "", 2}, "no cues": {"-live 1", "", 1}, "crop": {"", "--crop auto", 1}} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "uneven_frames")
 			withFilmRig(t, 2, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv", strings.Fields(row.options)...)
 				job := f.transcodeJob("a.mkv", "b.mkv", append(strings.Fields(row.flags), splitFilm...)...)
@@ -513,14 +524,14 @@ func TestLargeFilmHoldsUpNoOtherDuringItsUpload(t *testing.T) {
 		done := make(chan int)
 		f.during("extract", func(int) {
 			go func() {
-				_, _, code := other.run("", append([]string{"transcode", f.at("a.mkv"), filepath.Join(t.TempDir(), "c.mkv")}, splitFilm...)...)
+				_, _, code := other.run("", append([]string{"transcode", f.at("a.mkv"), filepath.Join(t.TempDir(), "c.mkv")}, splitFinely...)...)
 				if f.gone.Load() >= f.size {
 					t.Error("got the other film only after this upload, want it sooner")
 				}
 				done <- code
 			}()
 		})
-		f.transcodeJob("a.mkv", "b.mkv", splitFilm...)
+		f.transcodeJob("a.mkv", "b.mkv", splitFinely...)
 		if code := <-done; code != 0 {
 			t.Errorf("the other film: got the exit code %d, want 0", code)
 		}
@@ -580,7 +591,7 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 }
 
 func TestLargeFilmThatChangesKeepsNoSegmentsOfAFailedJob(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	tools := ffmpegtest.FastSegments(t, "ultrafast", `[[ $* != *"-ss "* ]] || { echo "No space left on device" >&2; exit 1; }`)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
 		r.writeScene("a.mkv", filmSeconds)
@@ -595,16 +606,15 @@ func TestLargeFilmThatChangesKeepsNoSegmentsOfAFailedJob(t *testing.T) {
 			})
 			lays(t, r.at("a.mkv"), []byte("changed"))
 		})
-		r.fails(exitFailed, "changed during the conversion", append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, splitFilm...)...)
+		r.fails(exitFailed, "changed during the conversion", append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, splitFinely...)...)
 		r.wantEmptyMesh()
 	}, func(_ int, cfg *node.Config) { cfg.FFmpeg = tools })
 }
 
 func TestLargeFilmThatANodeServesIsNotSent(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, dies := range []bool{false, true} {
 		t.Run(fmt.Sprint("its node dies: ", dies), func(t *testing.T) {
-			suite.LongExcept(t, "its_node_dies:_false")
 			withFilmRig(t, 3, func(t *testing.T, f *filmRig) {
 				f.writeFilm("a.mkv")
 				served := t.TempDir()

@@ -70,7 +70,7 @@ func TestTranscodeGivesEachSceneItsCRFAndEachTrackItsCodec(t *testing.T) {
 
 // These are the recipes of ab-av1, with the best metric that FFmpeg has.
 func TestTranscodeFindsOneCRFForTheScoreAfterDenoising(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		lays(t, r.at("a.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "a.mkv",
 			strings.Fields("-f lavfi -i testsrc2=s=160x96:d=2,noise=c0s=4:c0f=t -f lavfi -i sine=r=48000:d=2 -preset superfast -crf 8 -c:a ac3")...)))

@@ -29,36 +29,44 @@ func TestSubtitleFilesAreFoundBesideTheirFilm(t *testing.T) {
 // brightPixels makes FFmpeg write 32 bytes for each frame, which say how much of each area is bright.
 const brightPixels = `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -fps_mode passthrough -pix_fmt gray -f rawvideo`
 
-func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
-	suite.Slow(t)
+// writeSubtitledFilm writes in/Film.mkv and its subtitle files. It returns the flags that add two of them.
+func (r *transcodeRig) writeSubtitledFilm() (srt, ass string) {
 	const (
 		latin1 = "1\r\n00:00:01,000 --> 00:00:02,000\r\n<font color=Red>Ma\xf1ana</font> <sighs>\r\n\r\n2\r\n01:00:00,000 --> 01:00:05,000\r\nToo late\r\n"
 		script = "[Script Info]\nScriptType: v4.00+\n\n[V4+ Styles]\nFormat: Name, Fontsize, PrimaryColour, ScaleX, ScaleY\nStyle: Sign,60,&H00FFFFFF,100,100\n\n" +
 			"[Events]\n" +
 			"Format: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\\pos(99,99)}Exit\n"
 	)
+	lays(r.t, r.at("in/Film.mkv"), mediatest.Read(r.t, ffmpegtest.Make(r.t, "film.mkv",
+		strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=48000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
+	lays(r.t, r.at("in/Film.es.srt"), []byte(latin1))
+	lays(r.t, r.at("in/Film.en.forced.ass"), []byte(script))
+	lays(r.t, r.at("in/Film.de.forced.srt"), []byte("\ufeff\r\n"))
+	return "--subtitle-file=" + r.at("in/Film.es.srt"), "--subtitle-file=" + r.at("in/Film.en.forced.ass")
+}
+
+// wantText checks the subtitles that FFmpeg reads from a result of [transcodeRig.writeSubtitledFilm].
+func (r *transcodeRig) wantText(file, options string, want ...string) {
+	r.t.Helper()
+	got := string(r.ffmpegOutput(file, options))
+	if slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(got, w) }) || strings.Contains(got, "Too late") {
+		r.t.Errorf("%s: got %q, want %q in it", file, got, want)
+	}
+}
+
+func TestSubtitleFilesAreAdded(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
-		lays(t, r.at("in/Film.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "film.mkv",
-			strings.Fields("-f lavfi -i color=s=320x180:r=24:d=16 -f lavfi -i sine=r=48000:d=16 -preset ultrafast -g 48 -c:a flac")...)))
-		lays(t, r.at("in/Film.es.srt"), []byte(latin1))
-		lays(t, r.at("in/Film.en.forced.ass"), []byte(script))
-		lays(t, r.at("in/Film.de.forced.srt"), []byte("\ufeff\r\n"))
+		srt, ass := r.writeSubtitledFilm()
 		recorded := time.Date(2006, 7, 14, 12, 0, 0, 0, time.UTC)
 		if err := os.Chtimes(r.at("in/Film.mkv"), recorded, recorded); err != nil {
 			t.Fatal(err)
 		}
-		wantText := func(file, options string, want ...string) {
-			t.Helper()
-			if got := string(r.ffmpegOutput(file, options)); slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(got, w) }) ||
-				strings.Contains(got, "Too late") {
-				t.Errorf("%s: got %q, want %q in it", file, got, want)
-			}
-		}
 
 		folder := []string{"transcode", r.at("in"), r.at("out"), "--format", "mkv", "--external-subtitles"}
 		r.ok(folder...)
-		wantText("out/Film.mkv", "-map 0:s:m:language:eng -c copy -f ass", "Style: Sign,60,", `0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\pos(99,99)}Exit`)
-		wantText("out/Film.mkv", "-map 0:s:m:language:spa -c copy -f srt", "00:00:01,000 --> 00:00:02,000", `<font color="#ff0000">Mañana</font>`)
+		r.wantText("out/Film.mkv", "-map 0:s:m:language:eng -c copy -f ass", "Style: Sign,60,", `0:00:14.00,0:00:15.00,Sign,,0,0,0,,{\pos(99,99)}Exit`)
+		r.wantText("out/Film.mkv", "-map 0:s:m:language:spa -c copy -f srt", "00:00:01,000 --> 00:00:02,000", `<font color="#ff0000">Mañana</font>`)
 		if info, err := os.Stat(r.at("out/Film.mkv")); err != nil || !info.ModTime().Equal(recorded) {
 			t.Errorf("got %v, %v, want the date of the source", info, err)
 		}
@@ -66,20 +74,8 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 			t.Errorf("got %s, want the film skipped", out)
 		}
 
-		srt, ass := "--subtitle-file="+r.at("in/Film.es.srt"), "--subtitle-file="+r.at("in/Film.en.forced.ass")
-		job := r.transcodeJob("in/Film.mkv", "burned.mp4", ass, srt, "--burn-subtitles", "file", "--preset", "veryslow")
-		if job.Segments < 2 || job.Redone != "" {
-			t.Errorf("got %+v, want segments", job)
-		}
-		wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana", "sighs>")
-		frames := r.ffmpegOutput("burned.mp4", brightPixels)
-		for i := range 16 * 24 {
-			if light := slices.Max(frames[32*i : 32*i+32]); (light > 9) != (i/24 == 14) {
-				t.Fatalf("frame %d has the brightness %d, want text only in second 14", i, light)
-			}
-		}
 		r.transcodeJob("in/Film.mkv", "part.mkv", ass, srt, "--from", "13", "--preset", "ultrafast")
-		wantText("part.mkv", "-map 0:s:0 -c copy -f ass", "0:00:01.0")
+		r.wantText("part.mkv", "-map 0:s:0 -c copy -f ass", "0:00:01.0")
 
 		lays(t, r.at("in/Film.es.srt"), []byte("no times"))
 		r.fails(exitFailed, "other options", folder...)
@@ -88,11 +84,30 @@ func TestSubtitleFilesAreAddedOrBurnedIn(t *testing.T) {
 		r.fails(ExitUsage, "choose a video format", "transcode", r.at("in/Film.mkv"), r.at("x.mp3"), srt)
 		r.fails(ExitUsage, "for one film", "transcode", r.at("in"), r.at("x"), "--format", "mkv", srt)
 		r.wantEmptyMesh()
+	})
+}
+
+func TestSubtitleFilesAreBurnedIn(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
+		srt, ass := r.writeSubtitledFilm()
+		job := r.transcodeJob("in/Film.mkv", "burned.mp4", ass, srt, "--burn-subtitles", "file", "--preset", "veryslow")
+		if job.Segments < 2 || job.Redone != "" {
+			t.Errorf("got %+v, want segments", job)
+		}
+		r.wantText("burned.mp4", "-map 0:s -f srt", "00:00:01,000 --> 00:00:02,000", "Mañana", "sighs>")
+		frames := r.ffmpegOutput("burned.mp4", brightPixels)
+		for i := range 16 * 24 {
+			if light := slices.Max(frames[32*i : 32*i+32]); (light > 9) != (i/24 == 14) {
+				t.Fatalf("frame %d has the brightness %d, want text only in second 14", i, light)
+			}
+		}
+		r.wantEmptyMesh()
 	}, wrappedFFmpeg(t, 0, ""))
 }
 
 func TestTranscodeTellsWhatItFoundInThePicture(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		lays(t, r.at("dvd.mkv"), mediatest.Read(t, ffmpegtest.Make(t, "dvd.mkv", "-f", "lavfi", "-i",
 			`nullsrc=s=96x64:r=24000/1001:d=1.5,geq=lum=if(lt(mod(X+7*N\,48)\,16)\,235\,80):cb=128:cr=128,pad=96:96:0:16,telecine`,

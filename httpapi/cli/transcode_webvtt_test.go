@@ -51,6 +51,7 @@ func TestWebVTTFileFromYouTubeKeepsItsCues(t *testing.T) {
 }
 
 func TestWebVTTTrackFromMkvmergeKeepsItsCues(t *testing.T) {
+	suite.Long(t)
 	mkvmerge := suite.Tool(t, "mkvmerge")
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		layYouTubeFilm(t, r)
