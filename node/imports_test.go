@@ -53,7 +53,7 @@ var mayImport = map[string][]string{
 	"node/certs":       {"cluster/state"},
 	"node/ffmpeg":      {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":       {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":    {"node", "httpapi", "httpapi/auth", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/nodetest":    {"node", "httpapi", "httpapi/auth", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/mediacache", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",
@@ -159,9 +159,12 @@ var mayImport = map[string][]string{
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
-	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest"},
+	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest", "node/nodetest/mediacache"},
 	"node/convert/plan/plantest":     {"node/media"},
 	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
+	"node/nodetest/mediacache":       {"node/nodetest/suite"},
+	"node/tools/testmedia":           {"node/nodetest/mediacache"},
+	"node/tools/testreport":          {"node/nodetest/suite"},
 	"node/nodetest/mount":            {"node/nodetest/suite"},
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
 	"node/nodetest/webdriver":        {"node/ports", "node/nodetest/group"},
@@ -272,7 +275,7 @@ func isTool(folder string) bool {
 }
 
 // makeTestMedia lists the helpers of tests that run FFmpeg themselves.
-var makeTestMedia = []string{"node/ffmpeg/ffmpegtest", "node/ingest/ingesttest", "node/intros/introstest"}
+var makeTestMedia = []string{"node/ffmpeg/ffmpegtest", "node/intros/introstest"}
 
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {

@@ -98,6 +98,7 @@ func TestPreviewShowsTheSameFrameBeforeAndAfter(t *testing.T) {
 		{"HDR stays", hdr, "mkv", `{"video_codec": "hevc", "hdr": "keep", "preset": "ultrafast"}`, 3.02, 75, 0, size{160, 96}, size{160, 96}},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "open GOP", "crop", "not in segments", "copy", "HDR stays")
 			got, err := r.Preview(t.Context(), row.item, state.Conversion{Format: row.format, Options: []byte(row.options)}, api.PreviewQuery{At: &row.at})
 			if err != nil {
 				t.Fatal(err)

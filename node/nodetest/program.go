@@ -12,7 +12,7 @@ import (
 func Program(t testing.TB) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "malla")
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "malla")
+	build := exec.CommandContext(t.Context(), "go", "run", "-exec", "cp", "malla", path) // unlike go build, it caches the linked program
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if said, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build malla: %v\n%s", err, said)

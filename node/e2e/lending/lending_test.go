@@ -59,7 +59,7 @@ func TestLendingConvertsEverythingWhileTheHostIsPaused(t *testing.T) {
 }
 
 func TestLendingMeetsATargetSize(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	film, _ := numberedFilm(t)
 	simnet.Run(t, func(t *testing.T) {
@@ -256,7 +256,7 @@ func TestLendingWorksThroughAReverseProxy(t *testing.T) {
 }
 
 func TestLendingGivesEachSceneItsCRF(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	const scenes = "testsrc=s=160x96:d=2,gblur=sigma=3,format=yuv420p[a];testsrc2=s=160x96:d=2,noise=c0s=12:c0f=t[b];[a][b]concat"
 	film := mediatest.Read(t, ffmpegtest.Make(t, "film.mp4", "-f", "lavfi", "-i", scenes, "-preset", "superfast", "-crf", "8"))

@@ -35,6 +35,7 @@ func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
 		"cut.mkv": {ffmpegtest.MovingArgs(x264...), func(b []byte) []byte { return b[:len(b)*3/4] }},
 	} {
 		t.Run(strings.ReplaceAll(name, ".", "_"), func(t *testing.T) {
+			suite.LongExcept(t, "in_ts", "in_avi", "cut_mkv")
 			t.Parallel()
 			ffmpegtest.NeedEncoders(t, row.make)
 			in := ffmpegtest.Make(t, name, row.make...)

@@ -2,14 +2,17 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
 
-func run(t *testing.T, script string) (time.Duration, error) {
+func run(t *testing.T, script ...string) (time.Duration, error) {
 	t.Helper()
-	cmd := exec.Command("sh", "-c", script)
+	cmd := exec.Command("sh", append([]string{"-c"}, script...)...)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -18,10 +21,21 @@ func run(t *testing.T, script string) (time.Duration, error) {
 
 func TestWaitCountsOrphans(t *testing.T) {
 	adoptOrphans()
-	// The orphan spins until the kernel ends it after one CPU second. Its pipe tells the program when.
-	used, err := run(t, `pid=$( (ulimit -c 0; ulimit -t 1; while :; do :; done) & echo $!); while kill -0 $pid; do :; done 2>&-`)
-	if err != nil || used < 900*time.Millisecond {
-		t.Errorf("got %v and the error %v, want about a second", used, err)
+	// The orphan works, and writes the time that it used. The program ends once the orphan is gone.
+	const script = `pid=$( (i=0; while [ $i -lt 100000 ]; do i=$((i + 1)); done; times >"$0") & echo $!); while kill -0 $pid; do :; done 2>&-`
+	file := filepath.Join(t.TempDir(), "times")
+	used, err := run(t, script, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	least, err := time.ParseDuration(strings.Fields(string(text))[0])
+	if err != nil || least == 0 || used < least {
+		t.Errorf("got %v, want at least the orphan's %v (%v)", used, least, err)
 	}
 }
 
