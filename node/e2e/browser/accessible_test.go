@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"malla/httpapi"
+	"malla/node/e2e"
 	"malla/node/nodetest"
 )
 
@@ -226,6 +227,7 @@ func TestAccessibilityByKeyboard(t *testing.T) {
 func staysStill(t *testing.T, h *household) {
 	t.Helper()
 	const places = `JSON.stringify([...document.querySelectorAll('#main :is(h2, h3, .art, button)')].map((el) => el.getBoundingClientRect()))`
+	e2e.Must(t)(chromedp.Call(h.page, network.Enable, network.EnableParams{})) // or the next call has no effect
 	if _, err := chromedp.Call(h.page, network.SetCacheDisabled, network.SetCacheDisabledParams{CacheDisabled: true}); err != nil {
 		t.Fatal(err)
 	}

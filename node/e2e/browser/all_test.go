@@ -11,9 +11,6 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -156,34 +153,16 @@ func recorded() []byte {
 // longTalk returns an MP3 file of eleven minutes: long enough for the mesh to keep its resume position.
 func longTalk(t *testing.T) []byte {
 	t.Helper()
-	name := filepath.Join(t.TempDir(), "talk.mp3")
-	if said, err := exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", "anullsrc=r=8000:cl=mono", "-t", "660", "-b:a", "8k", name).CombinedOutput(); err != nil {
-		t.Fatalf("make a recording: %v: %s", err, said)
-	}
-	data, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
+	return e2e.Encode(t, "talk.mp3", "-f", "lavfi", "-i", "anullsrc=r=8000:cl=mono", "-t", "660", "-b:a", "8k")
 }
 
 // uprightFilm is a clip of a phone, with subtitles.
 func uprightFilm(t *testing.T) []byte {
 	t.Helper()
-	dir := t.TempDir()
-	name, text := filepath.Join(dir, "upright.mp4"), filepath.Join(dir, "text.srt")
-	if err := os.WriteFile(text, []byte("1\n00:00:00,000 --> 00:00:09,000\nBuenos días\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if said, err := exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=120x214:rate=10:duration=8", "-f", "lavfi", "-i", "sine=duration=8", "-i", text,
-		"-map", "0", "-map", "1", "-map", "2", "-pix_fmt", "yuv420p", "-c:a", "aac", "-c:s", "mov_text", "-metadata:s:s:0", "language=spa", "-movflags", "+faststart", name).CombinedOutput(); err != nil {
-		t.Fatalf("make a film: %v: %s", err, said)
-	}
-	data, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
+	text := nodetest.File(t, "text.srt", []byte("1\n00:00:00,000 --> 00:00:09,000\nBuenos días\n"))
+	return e2e.Encode(t, "upright.mp4", "-f", "lavfi", "-i", "testsrc2=size=120x214:rate=10:duration=8", "-f", "lavfi", "-i", "sine=duration=8", "-i", text,
+		"-map", "0", "-map", "1", "-map", "2", "-pix_fmt", "yuv420p", "-c:a", "aac", "-c:s", "mov_text", "-metadata:s:s:0", "language=spa",
+		"-movflags", "+faststart")
 }
 
 // TestEveryBrowser walks the main paths in Chromium, Firefox and WebKit, which stands for Safari.

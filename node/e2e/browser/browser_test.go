@@ -3,13 +3,16 @@ package browser_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto"
 	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/input"
 	cdppage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
@@ -20,36 +23,31 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// browser starts a real Chromium that knows nobody, with a page of desktop size. Each test has its own: of two windows of one only
-// one has the focus, which menus and fields look at.
-func browser(t *testing.T, more ...chromedp.ExecAllocatorOption) context.Context {
-	t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(suite.Chromium(t)), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()), chromedp.WindowSize(1280, 900),
-		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
-		chromedp.Flag("autoplay-policy", "no-user-gesture-required"), chromedp.Flag("lang", "en"), chromedp.Flag("force-prefers-reduced-motion", true), chromedp.Flag("renderer-process-limit", "1"), chromedp.Flag("force-device-scale-factor", "0.25"),
-		chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), // which would play one
-		chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4"), // it has a mouse
-	)
-	ctx, cancel := chromedp.NewExecAllocator(t.Context(), append(options, more...)...)
-	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx)
-	t.Cleanup(cancel)
-	ctx, cancel = context.WithTimeout(ctx, 15*time.Minute) // each step has a limit of its own
-	t.Cleanup(cancel)
-	if err := chromedp.Do(ctx, presses); err != nil { // the browser lives as long as the context of the first call
-		t.Fatalf("start Chromium: %v", err)
-	}
-	return ctx
-}
-
 // presses makes every page remember what the last presses of the mouse met, for whoever looks for one that had no effect.
+// It also hides a press from the page if that misses window.aim; see click.
 func presses(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
 	_, err := cdp.Call(ctx, t, cdppage.AddScriptToEvaluateOnNewDocument, cdppage.AddScriptToEvaluateOnNewDocumentParams{Source: `{
 		const met = window.presses = [];
 		const name = (el) => el.id || el.dataset?.action || el.parentElement && name(el.parentElement) || el.nodeName;
 		for (const kind of ['pointerdown', 'pointerup', 'click', 'scroll', 'toggle']) {
 			addEventListener(kind, ({target}) => met.push(Math.round(performance.now()) + ' ' + kind + ' ' + name(target)) > 30 && met.shift(), true);
+		}
+
+		let aimed;
+		addEventListener('pointerdown', ({target}) => {
+			aimed = window.aim && document.querySelector(aim);
+			window.missed = Boolean(window.aim) && !aimed?.contains(target);
+			window.aim = '';
+		}, true);
+		addEventListener('pointerup', ({target, pointerId}) => {
+			window.missed ||= Boolean(aimed) && !aimed.contains(target) && !target.hasPointerCapture?.(pointerId);
+		}, true);
+		for (const kind of ['pointerdown', 'pointerup', 'click', 'auxclick', 'contextmenu']) {
+			addEventListener(kind, (event) => {
+				if (!window.missed || !event.isTrusted) return;
+				event.preventDefault();
+				event.stopImmediatePropagation();
+			}, true);
 		}
 	}`})
 	return chromedp.Void{}, err
@@ -87,58 +85,91 @@ func do(t *testing.T, page context.Context, what string, actions ...chromedp.Act
 	}
 }
 
-// seldom is how often the page is looked at while something is waited for: every 5 ms, as
-// chromedp does by itself, would keep the browser busy with that.
-var seldom = chromedp.RetryInterval(40 * time.Millisecond)
+// await evaluates an expression in the page until it is not null. The page may be loaded again meanwhile.
+// chromedp's own waits would need five requests for each look, and look every 5 ms.
+func await[T any](ctx context.Context, t *chromedp.Target, expression string) (value T, err error) {
+	for {
+		found, err := chromedp.Evaluate[*T](expression, chromedp.EvalAwaitPromise)(ctx, t)
+		if _, unloaded := errors.AsType[*cdproto.Error](err); err != nil && !unloaded {
+			return value, err
+		}
+		if found != nil {
+			return *found, nil
+		}
+		select {
+		case <-ctx.Done():
+			return value, ctx.Err()
+		case <-time.After(40 * time.Millisecond):
+		}
+	}
+}
 
-// Waits for what a selector names.
+// awaitElement waits until a condition holds for el, which is the first element that matches the selector, or null.
+func awaitElement(sel chromedp.CSS, condition string) chromedp.Action[chromedp.Void] {
+	return chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := await[bool](ctx, t, fmt.Sprintf(`((el) => (%s) || null)(document.querySelector(%q))`, condition, sel))
+		return err
+	})
+}
+
 func visible(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return chromedp.WaitVisible(sel, seldom)
+	return awaitElement(sel, `el?.getClientRects().length > 0`)
 }
 
 func hidden(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return chromedp.WaitNotVisible(sel, seldom)
+	return awaitElement(sel, `el?.getClientRects().length === 0`)
 }
 
 func present(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return chromedp.WaitReady(sel, seldom)
+	return awaitElement(sel, `el !== null`)
 }
 
 func absent(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return chromedp.WaitNotPresent(sel, seldom)
+	return awaitElement(sel, `el === null`)
 }
 
-// reached waits until a click on what its selector names reaches it: a dialog that opens
-// moves, and what a list only just got is drawn, and takes clicks, a little later.
-const reached = `(async () => {
-	for (let before = ''; ; await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 200); })) {
-		const el = document.querySelector(%q);
-		if (!el) continue;
-		el.scrollIntoView({block: 'nearest', behavior: 'instant'});
-		const {x, y, width, height} = el.getBoundingClientRect();
-		const now = [x, y, width, height].join();
-		if (now === before && el.contains(document.elementFromPoint(x + width / 2, y + height / 2))) return true;
-		before = now;
-	}
-})()`
+// middleOf waits until a click reaches what the selector names, and returns where. A dialog moves while it opens, and a new row
+// of a list takes clicks only after it is drawn.
+func middleOf(ctx context.Context, t *chromedp.Target, sel chromedp.CSS) ([]float64, error) {
+	return await[[]float64](ctx, t, fmt.Sprintf(`(async () => {
+		for (let before = ''; ; await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 200); })) {
+			const el = document.querySelector(window.aim = %q);
+			if (!el?.getClientRects().length) return null;
+			el.scrollIntoView({block: 'nearest', behavior: 'instant'});
+			const {x, y, width, height} = el.getBoundingClientRect();
+			const now = [x, y, width, height].join(), middle = [x + width / 2, y + height / 2];
+			if (now === before && el.contains(document.elementFromPoint(...middle))) return middle;
+			before = now;
+		}
+	})()`, sel))
+}
 
-// click presses what the selector names, as soon as that reaches it. What the page has
-// drawn anew before it was pressed is looked for again.
-func click(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
+// click presses what the selector names, once. If the page moves it away before the button is released, click follows it.
+func click(sel chromedp.CSS, options ...chromedp.MouseOption) chromedp.Action[chromedp.Void] {
+	return chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		for {
-			if _, err := visible(sel)(ctx, t); err != nil {
-				return chromedp.Void{}, err
+			at, err := middleOf(ctx, t, sel)
+			if err != nil {
+				return err
 			}
-			if _, err := chromedp.Evaluate[bool](fmt.Sprintf(reached, sel), chromedp.EvalAwaitPromise)(ctx, t); err != nil {
-				return chromedp.Void{}, err
+			if _, err := chromedp.MouseClickXY(at[0], at[1], options...)(ctx, t); err != nil {
+				return err
 			}
-			_, err := chromedp.Click(sel)(ctx, t)
-			if err == nil || !strings.Contains(err.Error(), "Could not find node") {
-				return chromedp.Void{}, err
+			missed, err := await[bool](ctx, t, `((was) => (window.aim = '', window.missed = false, was))(window.missed === true)`)
+			if err != nil || !missed {
+				return err
 			}
 		}
-	}
+	})
+}
+
+// paste enters a text into a field at once, which is cheaper than key by key.
+func paste(sel chromedp.CSS, text string) chromedp.Action[chromedp.Void] {
+	focus := awaitElement(sel, `(el?.focus(), el?.matches(':focus'))`)
+	return chromedp.Steps(focus, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, input.InsertText, input.InsertTextParams{Text: text})
+		return err
+	}))
 }
 
 // allFiles is the page of the library with all its files, in rows.
@@ -149,9 +180,7 @@ func signUp(t *testing.T, page context.Context, url string) {
 	t.Helper()
 	do(t, page, "open the page", chromedp.Navigate(url+allFiles))
 	eval[bool](t, page, listen)
-	do(t, page, "sign up",
-		click("#tab-signup"), chromedp.SendKeys(chromedp.CSS("#signup-user"), "ana"),
-		chromedp.SendKeys(chromedp.CSS("#signup-pass"), "correct horse"), click("#signup-submit"),
+	do(t, page, "sign up", click("#tab-signup"), paste("#signup-user", "ana"), paste("#signup-pass", "correct horse"), click("#signup-submit"),
 		visible("#app-view"))
 }
 

@@ -1,7 +1,6 @@
 package browser_test
 
 import (
-	"context"
 	"fmt"
 	"testing"
 
@@ -20,13 +19,7 @@ func namesIn(selector string) string {
 
 // rightClick presses the other button of the mouse.
 func rightClick(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
-		at, err := middleOf(ctx, t, sel)
-		if err != nil {
-			return chromedp.Void{}, err
-		}
-		return chromedp.MouseClickXY(at[0], at[1], chromedp.ButtonRight)(ctx, t)
-	}
+	return click(sel, chromedp.ButtonRight)
 }
 
 // anotherFilm returns a short film that differs from that of any other number.

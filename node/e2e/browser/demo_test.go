@@ -15,7 +15,7 @@ func TestDemoLinkSignsTheBrowserIn(t *testing.T) {
 	suite.Chromium(t)
 	nd := nodetest.New(t, 1).Node(0)
 	nd.User("demo")
-	page := browser(t, chromedp.Flag("host-resolver-rules", "MAP malla.test 127.0.0.1"), chromedp.Flag("no-proxy-server", true))
+	page := browser(t)
 	link := nd.PageURL() + "#demo=correct+horse"
 	const untouched = `document.querySelector('#login-pass').value === ''`
 

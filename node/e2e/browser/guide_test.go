@@ -20,8 +20,8 @@ const countClicks = `window.clicks = 0, addEventListener('pointerdown', () => { 
 // signIn signs in at an address of the page, with the password that all users of the tests have.
 func signIn(t *testing.T, page context.Context, address, user string) {
 	t.Helper()
-	do(t, page, "sign in as "+user, chromedp.Navigate(address), visible("#login-user"), chromedp.SendKeys(chromedp.CSS("#login-user"), user),
-		chromedp.SendKeys(chromedp.CSS("#login-pass"), "correct horse"), click("#login-submit"), visible("#app-view"))
+	do(t, page, "sign in as "+user, chromedp.Navigate(address), paste("#login-user", user), paste("#login-pass", "correct horse"),
+		click("#login-submit"), visible("#app-view"))
 	eval[bool](t, page, listen)
 }
 

@@ -20,25 +20,19 @@ func TestHouseholdInABrowser(t *testing.T) {
 	e2e.Upload(t, nd.Admin(), "heat.wav", tune("Heat", "Tide", "Blue Hour", "1"))
 	nd.User("ana")
 	page := browser(t)
-	signIn := func(name string) {
-		t.Helper()
-		do(t, page, "sign in as "+name, chromedp.Navigate(nd.PageURL()+allFiles), visible("#login-user"), chromedp.SendKeys(chromedp.CSS("#login-user"), name),
-			chromedp.SendKeys(chromedp.CSS("#login-pass"), "correct horse"), click("#login-submit"), visible("#app-view"))
-		eval[bool](t, page, listen)
-	}
 	role := func(name string) {
 		t.Helper()
 		do(t, page, "make ana a "+name, to("people"), click(`[data-user="ana"] [data-action="more"]`), click(`#menu [data-action="role"]`),
 			click(chromedp.CSS(`#sheet [name="role"][value="`+name+`"]`)), click(confirm), hidden("#sheet"))
 	}
-	signIn("root")
+	signIn(t, page, nd.PageURL()+allFiles, "root")
 	do(t, page, "make the library that of the house", to("people"), click(`[data-user="root"] [data-action="more"]`), click(`#menu [data-action="house"]`), click(confirm))
 	becomes(t, page, "it is marked", `String(document.querySelector('[data-user="root"]').innerText.includes('Family library'))`, "true")
 	role("viewer")
 	noComplaints(t, page)
 	do(t, page, "sign out", click("#logout"), visible("#login-user"))
 
-	signIn("ana")
+	signIn(t, page, nd.PageURL()+allFiles, "ana")
 	do(t, page, "play a song of the house", click(in("heat.wav", "play")))
 	moves(t, page, "#audio-player")
 	if offered := eval[int](t, page, `document.querySelectorAll('#file-input, #folder-input, #library-open, #library-whose, [data-show=links], [data-show=trash], #nav a[href="/app/conversions"], #library :is([data-action=convert], [data-action=share], [data-action=delete])').length`); offered > 0 {
@@ -50,14 +44,14 @@ func TestHouseholdInABrowser(t *testing.T) {
 	noComplaints(t, page)
 	do(t, page, "sign out again", click("#logout"), visible("#login-user"))
 
-	signIn("root")
+	signIn(t, page, nd.PageURL()+allFiles, "root")
 	role("child")
 	do(t, page, "set an age limit", click(`[data-user="ana"] [data-action="more"]`), click(`#menu [data-action="age"]`), visible("#sheet-age:focus"))
 	eval[string](t, page, `document.querySelector('#sheet-age').value = '12'`)
 	do(t, page, "save it", click(confirm), hidden("#sheet"))
 	isTrue(t, page, "it is shown", `document.querySelector('[data-user="ana"]').innerText.includes('up to age 12')`)
 	do(t, page, "sign out at last", click("#logout"), visible("#login-user"))
-	signIn("ana")
+	signIn(t, page, nd.PageURL()+allFiles, "ana")
 	do(t, page, "see what was chosen for a child: nothing yet", visible(".empty"), absent(in("heat.wav", "play")))
 	noComplaints(t, page)
 }

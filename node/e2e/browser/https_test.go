@@ -28,7 +28,9 @@ func TestHTTPSServesThePage(t *testing.T) {
 		}
 		return nil
 	})
-	page := browser(t, chromedp.Flag("ignore-certificate-errors", true))
+	trusting := startChromium(t, chromedp.IgnoreCertErrors)
+	t.Cleanup(trusting.stop)
+	page := trusting.newPage(t)
 	signUp(t, page, m.Node(0).PageURL())
 	do(t, page, "upload a song, and play it", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "song.wav", e2e.Sound(100))}), click(in("song.wav", "play")))
 	plays(t, page, "audio song.wav")

@@ -26,9 +26,8 @@ func adminDashboard(t *testing.T, nd *nodetest.Node, user, password string) cont
 
 func adminDashboardAt(t *testing.T, url, user, password string) context.Context {
 	t.Helper()
-	page := browser(t, chromedp.Flag("host-resolver-rules", "MAP malla.test 127.0.0.1"), chromedp.Flag("no-proxy-server", true))
-	do(t, page, "sign in", chromedp.Navigate(url), visible("#login-user"),
-		chromedp.SendKeys(chromedp.CSS("#login-user"), user), chromedp.SendKeys(chromedp.CSS("#login-pass"), password),
+	page := browser(t)
+	do(t, page, "sign in", chromedp.Navigate(url), paste("#login-user", user), paste("#login-pass", password),
 		click("#login-submit"), visible("#app-view"), to("dashboard"), visible(addMachine))
 	eval[bool](t, page, listen)
 	return page

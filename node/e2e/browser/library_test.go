@@ -133,7 +133,9 @@ func inPlaylists(t *testing.T, page context.Context, ana *httpapi.Client) {
 	becomes(t, page, "it is the third", rowsOf, "dusk.wav night.wav noon.wav noon.wav red.wav")
 	do(t, page, "open a menu", click(in("red.wav", "more")), visible(of("remove")))
 	usable(t, page, "a playlist and a menu")
-	do(t, page, "take one out", click(of("remove")), absent(in("red.wav", "more")), click(undo), visible(in("red.wav", "more")))
+	do(t, page, "take one out", click(of("remove")), absent(in("red.wav", "more")))
+	mentions(t, page, "#toasts > :last-child", "Removed red.wav") // the row goes before the node has answered
+	do(t, page, "take that back", click(undo), visible(in("red.wav", "more")))
 
 	eval[bool](t, page, listenToSaving)
 	do(t, page, "save it as a file", click(`#collection [data-action="more"]`), click(of("export")))

@@ -7,4 +7,7 @@ import (
 	"malla/node/e2e"
 )
 
-func TestMain(m *testing.M) { e2e.Main(m) }
+func TestMain(m *testing.M) {
+	defer chromiums.close()
+	e2e.Main(m)
+}

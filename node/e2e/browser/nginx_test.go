@@ -27,7 +27,7 @@ func TestProxyWithASimpleSetupInABrowser(t *testing.T) {
 	public := "http://media.test:" + port // a browser tells less of its pages than on localhost
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.PublicURL = public })
 	e2e.Nginx(t, addr, "location / { proxy_pass "+m.Node(0).URL()+"; }")
-	page := browser(t, chromedp.Flag("host-resolver-rules", "MAP media.test 127.0.0.1"))
+	page := browser(t)
 	signUp(t, page, public)
 	data := e2e.Sound(60) // 5.8 MB
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "long.wav", data)}),

@@ -21,17 +21,8 @@ const numberedRate = 24 // pictures a second
 // numberedFilm is a film of 20 seconds whose pictures are their own numbers, from 0: ten blocks in a row, the lowest bit first.
 func numberedFilm(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
 	pictures := fmt.Sprintf(`color=s=10x2:r=%d:d=20,format=gray,geq=lum='255*mod(floor(N/pow(2\,X))\,2)',scale=160:96:flags=neighbor,format=yuv420p`, numberedRate)
-	make := append([]string{"-nostdin", "-v", "error", "-f", "lavfi", "-i", pictures, "-f", "lavfi", "-i", "sine=sample_rate=48000:duration=20"}, args...)
-	if said, err := exec.CommandContext(t.Context(), "ffmpeg", append(make, path)...).CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v: %s", name, err, said)
-	}
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
+	return e2e.Encode(t, name, append([]string{"-f", "lavfi", "-i", pictures, "-f", "lavfi", "-i", "sine=sample_rate=48000:duration=20"}, args...)...)
 }
 
 // shownNumber reads which picture the player shows.

@@ -95,20 +95,7 @@ func (h *household) open(t *testing.T, address string, there chromedp.CSS) {
 
 // withControl is a click while the key Ctrl is down.
 func withControl(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
-	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
-		at, err := middleOf(ctx, t, sel)
-		if err != nil {
-			return chromedp.Void{}, err
-		}
-		return chromedp.MouseClickXY(at[0], at[1], chromedp.ButtonModifiers(kb.ModifierCtrl))(ctx, t)
-	}
-}
-
-func middleOf(ctx context.Context, t *chromedp.Target, sel chromedp.CSS) ([]float64, error) {
-	if _, err := chromedp.Evaluate[bool](fmt.Sprintf(reached, sel), chromedp.EvalAwaitPromise)(ctx, t); err != nil {
-		return nil, err
-	}
-	return chromedp.Evaluate[[]float64](fmt.Sprintf(`(({x, y, width, height}) => [x + width / 2, y + height / 2])(document.querySelector(%q).getBoundingClientRect())`, sel))(ctx, t)
+	return click(sel, chromedp.ButtonModifiers(kb.ModifierCtrl))
 }
 
 // heldUntil rests a finger on what the selector names, until the other selector names something.
@@ -236,8 +223,10 @@ func TestFilmConversionInABrowser(t *testing.T) {
 	isTrue(t, page, "it plays from there", `window.began >= 6`)
 	do(t, page, "look around meanwhile", click("#video-size"), click(link("library")), visible("#stage.small"), visible(`#continue [data-name="Heat.mkv"]`),
 		click("#video-size"), absent("#stage.small"), click("#video-close"), hidden("#stage"))
-	do(t, page, "remove it from Continue, and take that back", click(`#continue [data-name="Heat.mkv"] [data-action="more"]`), click(of("dismiss")), absent(`#continue [data-name="Heat.mkv"]`),
-		click(undo), visible(`#continue [data-name="Heat.mkv"]`))
+	do(t, page, "remove it from Continue", click(`#continue [data-name="Heat.mkv"] [data-action="more"]`), click(of("dismiss")),
+		absent(`#continue [data-name="Heat.mkv"]`))
+	mentions(t, page, "#toasts > :last-child", "from Continue")
+	do(t, page, "take that back", click(undo), visible(`#continue [data-name="Heat.mkv"]`))
 	do(t, page, "remove it from the history", click(shelf("history")), click(in("Heat.mkv", "more")), click(of("forget")), absent(in("Heat.mkv", "more")), visible(in("S01E02 - Lies.mp4", "more")))
 	do(t, page, "hide a shelf", click(link("settings")), click("#home-later"), click(link("library")), visible("#shelf-new"), absent("#shelf-later"))
 

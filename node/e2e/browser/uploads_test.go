@@ -197,8 +197,12 @@ func TestUploadsInABrowser(t *testing.T) {
 	if err := errors.Join(err, os.Chtimes(other, time.Time{}, info.ModTime())); err != nil {
 		t.Fatal(err)
 	}
-	do(t, page, "choose another one", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{other}), visible(row("long.wav", "sending")), visible(row("long.wav", "unfinished")),
-		click(`#uploads [data-upload="long.wav"][data-state="sending"] [data-action="cancel"]`), absent(row("long.wav", "sending")))
+	road.mu.Lock()
+	road.held = 0
+	road.mu.Unlock()
+	do(t, page, "choose another one", chooseFiles(other), visible(row("long.wav", "sending")), visible(row("long.wav", "unfinished")))
+	nodetest.Eventually(t, "that one is on its way", road.isStuck)
+	do(t, page, "cancel it", click(row("long.wav", "sending")+` [data-action="cancel"]`), absent(row("long.wav", "sending")))
 	road.mu.Lock()
 	road.hold, road.cuts, road.offsets = 0, 1, nil
 	road.only = road.first // a last request of the cancelled upload may still be on its way
