@@ -93,7 +93,7 @@ func newSlowRoad(t *testing.T, to string) *slowRoad {
 	}
 	r := &slowRoad{}
 	proxy := &httputil.ReverseProxy{
-		Rewrite:       func(p *httputil.ProxyRequest) { p.SetURL(target); p.Out.Host = p.In.Host },
+		Rewrite:       func(p *httputil.ProxyRequest) { forward(p, target) },
 		FlushInterval: -1,
 		ErrorLog:      log.New(io.Discard, "", 0), // what is cut off is told there
 		ErrorHandler:  func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },

@@ -1,8 +1,10 @@
 package browser_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -20,6 +22,17 @@ import (
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
+
+// forward sends a request on to a node. Unless it is an upload, its body is read first: a server closes the body when it starts to
+// answer, and a proxy that still reads it then cuts off the answer.
+func forward(p *httputil.ProxyRequest, node *url.URL) {
+	p.SetURL(node)
+	p.Out.Host = p.In.Host
+	if p.Out.Body != nil && p.In.Header.Get("Upload-Offset") == "" {
+		body, _ := io.ReadAll(p.Out.Body) // a request with a short body fails by itself
+		p.Out.Body = io.NopCloser(bytes.NewReader(body))
+	}
+}
 
 // lateRoad is a way to a node on which answers can be late.
 type lateRoad struct {
@@ -40,7 +53,7 @@ func newLateRoad(t *testing.T, to string) *lateRoad {
 	}
 	r := &lateRoad{}
 	r.Server = httptest.NewServer(&httputil.ReverseProxy{
-		Rewrite:        func(p *httputil.ProxyRequest) { p.SetURL(target); p.Out.Host = p.In.Host },
+		Rewrite:        func(p *httputil.ProxyRequest) { forward(p, target) },
 		FlushInterval:  -1,
 		ErrorHandler:   func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },
 		ModifyResponse: func(res *http.Response) error { r.answer(res.Request); return nil },

@@ -51,7 +51,7 @@ func newBadRoad(t *testing.T, to string) *badRoad {
 	r := &badRoad{closed: make(chan struct{})}
 	r.leadTo(t, to)
 	proxy := &httputil.ReverseProxy{
-		Rewrite:       func(p *httputil.ProxyRequest) { p.SetURL(r.to.Load()); p.Out.Host = p.In.Host },
+		Rewrite:       func(p *httputil.ProxyRequest) { forward(p, r.to.Load()) },
 		FlushInterval: -1,
 		ModifyResponse: func(res *http.Response) error {
 			r.mu.Lock()
