@@ -105,6 +105,13 @@ func TestFolderBrowserRefusesWhatIsNoFolder(t *testing.T) {
 	if all, err := root.Sources(t.Context()); err != nil || len(all) > 0 {
 		t.Errorf("got the folders %+v, %v, want none", all, err)
 	}
+
+	dir := t.TempDir()
+	e2e.WriteOld(t, filepath.Join(dir, "dusk.wav"), tune("Dusk", "", "", ""))
+	do(t, page, "add a real folder", chromedp.SetValue(chromedp.CSS("#sheet-dir"), dir), click(confirm), hidden("#sheet"))
+	if all, err := root.Sources(t.Context()); err != nil || len(all) != 1 {
+		t.Errorf("got the folders %+v, %v, want one", all, err)
+	}
 	noComplaints(t, page)
 }
 

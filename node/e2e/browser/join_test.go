@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
@@ -143,10 +144,24 @@ func TestJoinCodesAreRefusedOnTheDashboardDuringAHeldUpgrade(t *testing.T) {
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
 		cfg.Data, cfg.Name, cfg.Secret, cfg.HoldUpgrade = filepath.Join(dir, "data"), "release", "", true
 	})
-	page := adminDashboard(t, m.Node(0), "alice", "wonderland 1865")
+	nd := m.Node(0)
+	road := newBadRoad(t, nd.URL()) // the node restarts on another port
+	page := adminDashboardAt(t, strings.Replace(road.URL, "127.0.0.1", "malla.test", 1), "alice", "wonderland 1865")
 	do(t, page, "ask for a code", click(addMachine), click("#join-create"))
 	mentions(t, page, "#join-failure", "Finish the upgrade")
 	mentions(t, page, "#join-failure", "--upgrade hold")
+
+	nd.Stop()
+	nd.Change(func(cfg *node.Config) { cfg.HoldUpgrade = false })
+	nd.Restart()
+	road.leadTo(t, nd.URL())
+	alice := nd.Client()
+	e2e.Must(t)(alice.Login(t.Context(), "alice", "wonderland 1865"))
+	nodetest.Eventually(t, "the upgrade is finished", func() error {
+		_, err := alice.CreateJoinCodeFor(t.Context(), api.JoinCodeRequest{})
+		return err
+	})
+	do(t, page, "get a code", chromedp.Reload(), click(addMachine), click("#join-create"), visible("#join-command"))
 }
 
 func TestDashboardNamesTheNodesToStartWithoutAMajority(t *testing.T) {

@@ -119,4 +119,10 @@ func TestSharingWithAnUnknownNameSharesNothing(t *testing.T) {
 	if list, err := ben.Media(t.Context(), httpapi.MediaQuery{Whose: "all"}); err != nil || len(list.Items) != 0 {
 		t.Errorf("got %d files, %v, want none", len(list.Items), err)
 	}
+
+	do(t, page, "share without the typo", click(`#recipients [value="benx"]`), chromedp.SendKeys(chromedp.CSS("#sheet-user"), "\b"),
+		click(confirm), hidden("#sheet"))
+	if list, err := ben.Media(t.Context(), httpapi.MediaQuery{Whose: "all"}); err != nil || len(list.Items) != 1 {
+		t.Errorf("got %d files, %v, want 1", len(list.Items), err)
+	}
 }
