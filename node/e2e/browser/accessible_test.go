@@ -21,6 +21,7 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // A screen is a page, or what a script opens above it.
@@ -80,6 +81,7 @@ const tooSmall = `[...document.querySelectorAll('.icon-button, .card-play, .swit
 // TestAccessibilityOfThePages looks at all screens: with axe-core in both themes,
 // as a screen reader does, on the narrowest phone, and with text of twice the size.
 func TestAccessibilityOfThePages(t *testing.T) {
+	suite.Long(t)
 	h := newHousehold(t)
 	page, screens := h.page, h.screens()
 	nodetest.Eventually(t, "the pictures are there", func() error {

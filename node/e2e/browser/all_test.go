@@ -167,6 +167,7 @@ func uprightFilm(t *testing.T) []byte {
 
 // TestEveryBrowser walks the main paths in Chromium, Firefox and WebKit, which stands for Safari.
 func TestEveryBrowser(t *testing.T) {
+	suite.Long(t)
 	for _, start := range []struct {
 		name string
 		open func(t *testing.T) (visitor, error)
@@ -176,7 +177,6 @@ func TestEveryBrowser(t *testing.T) {
 		{"WebKit", func(t *testing.T) (visitor, error) { return closing(t, webdriver.WebKit) }},
 	} {
 		t.Run(start.name, func(t *testing.T) {
-			suite.LongExcept(t, "Chromium")
 			t.Parallel()
 			suite.Chromium(t)
 			v, err := start.open(t)

@@ -9,6 +9,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/e2e"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
 
@@ -29,6 +30,7 @@ func anotherFilm(t *testing.T, n int) []byte {
 }
 
 func TestSelectionEndsWithItsActionAndItsPage(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for n := range 2 {
 		e2e.Upload(t, ana, fmt.Sprint(n+1, ".wav"), tune(fmt.Sprint("Song ", n), "", "", ""))
@@ -49,6 +51,7 @@ func TestSelectionEndsWithItsActionAndItsPage(t *testing.T) {
 }
 
 func TestHomeRowShowsNewCardsAndScrollsWithButtons(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for n := range 5 {
 		e2e.Upload(t, ana, fmt.Sprintf("Film %d (200%d).mp4", n, n), anotherFilm(t, n))
@@ -67,6 +70,7 @@ func TestHomeRowShowsNewCardsAndScrollsWithButtons(t *testing.T) {
 }
 
 func TestFilmsAreFoundByActorGenreLetterAndWhetherTheyWereWatched(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	alpha := e2e.Put(t, ana, "Films/Alpha (2001).mp4", anotherFilm(t, 0))
 	e2e.Put(t, ana, "Films/Alpha (2001).nfo", []byte("<movie><title>Alpha</title><genre>Drama</genre><actor><name>Vera Holm</name></actor></movie>"))
@@ -108,6 +112,7 @@ func TestHomeVideosFollowTheirRecordingDate(t *testing.T) {
 }
 
 func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for n := range 2 {
 		name := fmt.Sprint(n+1, ".mp3")
@@ -150,6 +155,7 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 }
 
 func TestUnknownAddressSaysSo(t *testing.T) {
+	suite.Long(t)
 	nd, page, _ := signedIn(t)
 	for _, address := range []string{"/app/flims", "/app/settings/users", "/app/library?show=flims"} {
 		do(t, page, "open "+address, chromedp.Navigate(nd.PageURL()+address), click("#unknown a"), visible("#home"))
@@ -166,6 +172,7 @@ const outsideSidebar = `[...document.querySelectorAll('.header :is(a, .button, #
 }).map((el) => el.title || el.textContent).join()`
 
 func TestSidebarFitsSmallWindowsInBothLanguages(t *testing.T) {
+	suite.Long(t)
 	_, page, _ := signedIn(t)
 	for _, language := range []string{"en", "es"} {
 		do(t, page, "choose "+language, to("look"), click(chromedp.CSS(`[data-choice="`+language+`"]`)), present(chromedp.CSS(`html[lang="`+language+`"]`)))
@@ -177,6 +184,7 @@ func TestSidebarFitsSmallWindowsInBothLanguages(t *testing.T) {
 }
 
 func TestErrorDetailsAreTranslated(t *testing.T) {
+	suite.Long(t)
 	nd, page, root := signedInAsAdmin(t)
 	do(t, page, "choose Spanish, and enter a wrong setting", to("look"), click(`[data-choice="es"]`), to("server"), visible("#mesh-zone_hours"),
 		chromedp.SetValue(chromedp.CSS("#mesh-zone_hours"), "night"))

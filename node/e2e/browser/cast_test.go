@@ -102,6 +102,7 @@ func TestCastASong(t *testing.T) {
 // TestCastAFilm has a television play a film that browsers get in pieces by a
 // script, and takes it back. Meanwhile the page's node dies.
 func TestCastAFilm(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m, screen := nodetest.New(t, 3), television(t)

@@ -62,6 +62,7 @@ func TestConversionOfAnUploadIsSharedInFourClicks(t *testing.T) {
 }
 
 func TestConversionOfDroppedFilesStaysOutOfTheLibrary(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	song := nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))
 	do(t, page, "drop a song", click(link("conversions")), chooseFiles(song), visible("#tray-more"))
@@ -143,6 +144,7 @@ func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 }
 
 func TestConversionsOfAlbumsSeasonsAndFolders(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for n := range 2 {
 		e2e.Put(t, ana, fmt.Sprintf("Music/Blue Hour/%d.wav", n+1), tune(fmt.Sprint("Song ", n), "Tide", "Blue Hour", fmt.Sprint(n+1)))
@@ -168,6 +170,7 @@ func TestConversionsOfAlbumsSeasonsAndFolders(t *testing.T) {
 }
 
 func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	tools := ffmpegtest.FastSegments(t, "ultrafast", "")
@@ -190,6 +193,7 @@ func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
 }
 
 func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	set := func(option, value string) chromedp.Action[chromedp.Void] {
 		return chromedp.SetValue(chromedp.CSS("#convert-option-"+option), value)

@@ -105,6 +105,7 @@ func probeTracks(t *testing.T, path string) string {
 }
 
 func TestConvertViewShowsWhatWillHappen(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	pidFile := filepath.Join(t.TempDir(), "pid")

@@ -10,6 +10,7 @@ import (
 )
 
 func TestEncodersThatAreMissingAreNamedInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3, func(i int, cfg *node.Config) {

@@ -15,6 +15,7 @@ import (
 
 // TestFailoverToNodesThatJoinedLater never reloads the page, which keeps the security policy that it got from a mesh of one node.
 func TestFailoverToNodesThatJoinedLater(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 1, nodetest.Looks)

@@ -12,6 +12,7 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // A folder that is chosen is in the library with all that was in it, and can be renamed and
@@ -51,6 +52,7 @@ func TestFoldersInABrowser(t *testing.T) {
 
 // An album in one file is its songs on the page, as soon as its cue sheet is there.
 func TestCueTracksInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Put(t, ana, "Live/live.wav", e2e.Sound(6))
 	do(t, page, "see the file", to("everything"), present(`#library [data-name="live.wav"]`))

@@ -116,6 +116,7 @@ func TestFolderBrowserRefusesWhatIsNoFolder(t *testing.T) {
 }
 
 func TestNodeThatIsDownIsNamedOnHomeAndInThePlayer(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m, page, dir := nodetest.New(t, 3), browser(t), t.TempDir()

@@ -8,9 +8,11 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node/e2e"
+	"malla/node/nodetest/suite"
 )
 
 func TestJobListHasTheQueueInOrderAndWarnsOfAnIncompleteResult(t *testing.T) {
+	suite.Long(t)
 	nd, page, root := signedInAsAdmin(t)
 	pause := func(paused *bool) {
 		if _, err := root.ChangeNode(t.Context(), nd.Name(), api.NodeChange{Paused: paused}); err != nil {

@@ -165,6 +165,7 @@ func TestJoinCodesAreRefusedOnTheDashboardDuringAHeldUpgrade(t *testing.T) {
 }
 
 func TestDashboardNamesTheNodesToStartWithoutAMajority(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)

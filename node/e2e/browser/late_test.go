@@ -137,6 +137,7 @@ func watchRows(t *testing.T, page context.Context, list, name string) (seen func
 }
 
 func TestLateAnswerKeepsNewerJobsOnTheDashboard(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	nd, page := nodetest.New(t, 1).Node(0), browser(t)

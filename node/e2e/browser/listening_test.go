@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"malla/node/e2e"
+	"malla/node/nodetest/suite"
 )
 
 // choose takes one of what the player offers.
@@ -19,6 +20,7 @@ func choose(t *testing.T, page context.Context, what, value string) {
 
 // TestListeningInABrowser hears a book until the listener sleeps, then songs and a film.
 func TestListeningInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Upload(t, ana, "book.mp3", e2e.Tone(t, "book.mp3", 90, "genre=Audiobook"))
 	do(t, page, "hear a book", click(in("book.mp3", "play")))
@@ -57,6 +59,7 @@ func TestListeningInABrowser(t *testing.T) {
 
 // TestTelevisionInABrowser plays a song with nothing but the arrows and the OK of a remote control.
 func TestTelevisionInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Upload(t, ana, "song.mp3", e2e.Tone(t, "song.mp3", 60))
 	do(t, page, "say that it is a television", click(link("settings")), click("#television"), to("everything"), visible(in("song.mp3", "play")))

@@ -16,6 +16,7 @@ import (
 )
 
 func TestChoosingAMatchInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	tmdb := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { // one answer for searches and details
@@ -33,6 +34,7 @@ func TestChoosingAMatchInABrowser(t *testing.T) {
 }
 
 func TestMatchesHaveMorePagesInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	tmdb := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -57,6 +59,7 @@ func TestMatchesHaveMorePagesInABrowser(t *testing.T) {
 }
 
 func TestAboutCreditsTMDBInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, _ := signedIn(t)
 	do(t, page, "open About", to("about"), visible("#settings .attribution"))
 	const loaded = `String(document.querySelector('#settings .attribution img[alt="TMDB"]').naturalWidth > 0)`

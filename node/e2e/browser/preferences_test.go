@@ -9,9 +9,11 @@ import (
 	"malla/httpapi/api"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestPreferencesOfTheAccountInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	film := e2e.OldFilmWith(t, 30, "Castellano")
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "S01E01.mkv", Path: "TV/Dark/S01E01.mkv", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {

@@ -16,6 +16,7 @@ import (
 )
 
 func TestWithoutAQuorumReadsGoOn(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)

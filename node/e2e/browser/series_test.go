@@ -15,6 +15,7 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // Episodes are a series by their folders. Behind the last of a season the next season goes on,
@@ -114,6 +115,7 @@ func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
 
 // An audio file named after a film is one of the film's languages.
 func TestExternalAudioInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Put(t, ana, "Films/Heat.mp4", e2e.Generated(t, "long.mp4"))
 	e2e.Put(t, ana, "Films/Heat.de.ac3", e2e.Tone(t, "Heat.de.ac3", 10))
@@ -131,6 +133,7 @@ func TestExternalAudioInABrowser(t *testing.T) {
 // A book continues in the chapter that was played last, and a film in several files with its next
 // file, also while songs are shuffled.
 func TestStoriesKeepTheirOrderInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	for n := range 6 {
 		e2e.Put(t, ana, fmt.Sprintf("Audiobooks/Salt/%d.wav", n+1), e2e.Encode(t, "part.wav", "-f", "lavfi", "-i", fmt.Sprintf("sine=r=8000:d=%d", 90+n)))
@@ -169,6 +172,7 @@ func TestStoriesKeepTheirOrderInABrowser(t *testing.T) {
 }
 
 func TestSeriesRatingErrorIsTranslatedInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	episode := e2e.Put(t, ana, "Sea/Sea S01E01.mp4", e2e.Encode(t, "sea.mp4", "-f", "lavfi", "-i", "testsrc2=s=160x90:r=5:d=2"))
 	do(t, page, "speak Spanish", click(link("settings")), click(`#settings [data-choice="es"]`), present(`html[lang="es"]`))

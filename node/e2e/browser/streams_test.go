@@ -14,6 +14,7 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 const numberedRate = 24 // pictures a second
@@ -36,6 +37,7 @@ const shownNumber = `((film) => {
 // TestBrowsersShowTheRightPicture plays films of kinds that browsers do not know from their beginning, middle and near their end, and
 // reads from the screen which picture is there. Then another player gets them whole.
 func TestBrowsersShowTheRightPicture(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	films := []struct {
 		name string
@@ -123,6 +125,7 @@ func playsWhole(t *testing.T, nd *nodetest.Node, c *httpapi.Client, name string)
 
 // TestStreamFollowsSeekWhileItLoads resumes a film that needs a stream, and moves the slider before the stream has begun.
 func TestStreamFollowsSeekWhileItLoads(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	targets, stoppedAt := []int{0, 20}, 40.0
 	for _, to := range targets {
@@ -154,6 +157,7 @@ func TestStreamFollowsSeekWhileItLoads(t *testing.T) {
 
 // TestStreamFollowsSeekWhileVideoIsEncoded moves the slider when the first audio segment has arrived, and no video yet.
 func TestStreamFollowsSeekWhileVideoIsEncoded(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Upload(t, ana, "film.mkv", e2e.OldFilm(t, 60))
 	eval[bool](t, page, `(() => {

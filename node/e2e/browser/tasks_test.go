@@ -122,6 +122,7 @@ func songRow(n int) chromedp.CSS {
 
 // TestEverydayTasksTakeFewClicks begins each task on the home page, and counts what the page hears.
 func TestEverydayTasksTakeFewClicks(t *testing.T) {
+	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page
 	task := func(name string, most int, run func()) {
@@ -201,6 +202,7 @@ func TestEverydayTasksTakeFewClicks(t *testing.T) {
 // TestFilmConversionInABrowser reads about a film, keeps it for later, watches some of it beside
 // other pages, and removes it from Continue and the history.
 func TestFilmConversionInABrowser(t *testing.T) {
+	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page
 	text := func(selector string) string {

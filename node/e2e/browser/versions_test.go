@@ -9,6 +9,7 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestVersionsInABrowser(t *testing.T) {
@@ -47,6 +48,7 @@ func TestVersionsInABrowser(t *testing.T) {
 }
 
 func TestVersionsStartOverInABrowser(t *testing.T) {
+	suite.Long(t)
 	for name, buttons := range map[string][]string{"at once": {"restart"}, "after resuming": {"play", "restart"}} {
 		t.Run(name, func(t *testing.T) {
 			nd, page, ana := signedIn(t)
@@ -70,6 +72,7 @@ func TestVersionsStartOverInABrowser(t *testing.T) {
 }
 
 func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	song := e2e.Put(t, ana, "Ana/Soup/01 Rain.wav", e2e.SongNumber(1))
 	nodetest.Eventually(t, "the song is on an album", func() (err error) {
@@ -88,6 +91,7 @@ func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {
 }
 
 func TestFilmKeepsItsPageWhenAVersionIsDeletedInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	add := func(version, size string) httpapi.Media {
 		m := e2e.Put(t, ana, "Films/Tide (2020) - "+version+".mp4", e2e.Encode(t, "tide.mp4", "-f", "lavfi", "-i", "testsrc2=r=5:d=30:s="+size))

@@ -12,6 +12,7 @@ import (
 
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // isDrawn reports whether the page has a text, even in the browser's own parts of a video.
@@ -40,6 +41,7 @@ func stillFilm(t *testing.T, colour string, seconds, credits int) []byte {
 }
 
 func TestSubtitleLeavesWithItsFilm(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	e2e.Put(t, ana, "Films/Alpha (2001).mp4", stillFilm(t, "teal", 600, 0))
 	e2e.Put(t, ana, "Films/Beta (2002).mp4", stillFilm(t, "navy", 600, 0))
@@ -69,6 +71,7 @@ func TestSubtitleLeavesWithItsFilm(t *testing.T) {
 }
 
 func TestEpisodeCountsAsWatchedFromItsCreditsOn(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for n, credits := range []int{1100, 0, 0, 0} {
 		e2e.Put(t, ana, fmt.Sprintf("Dark/Dark S01E0%d.mp4", n+1), stillFilm(t, fmt.Sprintf("0x20%d060", 2*n), 1320, credits))
