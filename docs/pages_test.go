@@ -137,9 +137,13 @@ func TestLinks(t *testing.T) {
 // TestLinksOfTheProgram follows the pages that messages, comments and example files name.
 func TestLinksOfTheProgram(t *testing.T) {
 	pages := texts(t, ".md")
+	named := regexp.MustCompile(`\b(docs/[a-z/-]+\.md)(?:#([a-z-]+))?`)
 	for _, end := range []string{".go", ".js", ".html", ".json", ".yml", ".yaml", ".toml", ".sh", ".conf", "file"} {
 		for name, text := range texts(t, end) {
-			for _, link := range regexp.MustCompile(`\b(docs/[a-z/-]+\.md)(?:#([a-z-]+))?`).FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(text, "docs/") { // much faster than the regular expression
+				continue
+			}
+			for _, link := range named.FindAllStringSubmatch(text, -1) {
 				if page, ok := pages[link[1]]; !ok || link[2] != "" && !anchors(page)[link[2]] {
 					t.Errorf("%s: there is no %s", name, link[0])
 				}
@@ -171,11 +175,16 @@ func TestPathsExist(t *testing.T) {
 	}
 }
 
+var (
+	headings    = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+)
+
 // anchors are the names that GitHub gives to the headings of a page.
 func anchors(text string) map[string]bool {
 	found := map[string]bool{}
-	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
-		name := regexp.MustCompile(`[^\pL\pN _-]`).ReplaceAllString(strings.ToLower(heading[1]), "")
+	for _, heading := range headings.FindAllStringSubmatch(text, -1) {
+		name := punctuation.ReplaceAllString(strings.ToLower(heading[1]), "")
 		found[strings.ReplaceAll(name, " ", "-")] = true
 	}
 	return found
