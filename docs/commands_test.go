@@ -25,6 +25,9 @@ import (
 // pagePorts are those that stand in the pages. Each gets a reserved one in its place.
 var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 
+// pagesInCI are the README, and the guides for converting, access, backups and upgrades.
+var pagesInCI = []string{"README", "convert", "recipes", "automation", "lending", "two-computers", "users", "sharing", "backup", "upgrading"}
+
 // TestCommands runs the examples of the README, the tutorials and the guides. Each page
 // gets a shell that session.sh makes, in a copy of the repository without data.
 func TestCommands(t *testing.T) {
@@ -34,13 +37,14 @@ func TestCommands(t *testing.T) {
 	for _, tool := range []string{"jq", "zstd", "curl", "make"} {
 		suite.Tool(t, tool)
 	}
-	program := nodetest.Program(t)
+	program := buildProgram(t)
 	for page, text := range texts(t, ".md") {
 		if page != "README.md" && !isGuide(page) {
 			continue
 		}
 		if examples := examplesOf(page, text); examples != nil {
 			t.Run(strings.TrimSuffix(path.Base(page), ".md"), func(t *testing.T) {
+				suite.LongExcept(t, pagesInCI...)
 				t.Parallel()
 				followPage(t, program, page, examples)
 			})
@@ -50,7 +54,9 @@ func TestCommands(t *testing.T) {
 
 func followPage(t *testing.T, program, page string, examples []example) {
 	script, outputs := []byte(read(t, "docs/session.sh")), t.TempDir()
-	if page != "README.md" {
+	if page == "README.md" { // with this copy, make has nothing to link
+		script = fmt.Appendf(script, "\nmkdir bin && cp %q bin/malla\n", program)
+	} else {
 		script = fmt.Appendf(script, "\ninstall_malla %q\n", program)
 	}
 	if path.Dir(page) == "docs" {

@@ -148,7 +148,7 @@ func TestKubernetesConvertersAreSeparateAndHardened(t *testing.T) {
 // TestConvertersJoinAndLeave runs the command lines and probes of the examples. A container keeps its data directory when it restarts.
 func TestConvertersJoinAndLeave(t *testing.T) {
 	suite.Slow(t)
-	program, gossip := nodetest.Program(t), nodetest.ReserveAddr(t)
+	program, gossip := buildProgram(t), nodetest.ReserveAddr(t)
 	admin := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Gossip = gossip }).Node(0).Admin()
 	made, err := admin.CreateJoinCodeFor(t.Context(), api.JoinCodeRequest{ConvertOnly: true, Hours: 1})
 	if err != nil {
