@@ -300,3 +300,34 @@ func TestTrashInABrowser(t *testing.T) {
 	}
 	noComplaints(t, page)
 }
+
+// TestUploadsThatAreStoppedAtOnceSendNothing pauses and cancels uploads while the page still reads their files, as from a slow card.
+func TestUploadsThatAreStoppedAtOnceSendNothing(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	m := nodetest.New(t, 1)
+	page := browser(t)
+	signUp(t, page, m.Node(0).URL())
+	eval[bool](t, page, `(() => {
+		const readable = new Promise((resolve) => { window.letRead = resolve; }), open = XMLHttpRequest.prototype.open;
+		window.reads = 0;
+		window.requests = 0;
+		Blob.prototype.arrayBuffer = () => (reads++, readable.then(() => new ArrayBuffer(0)));
+		XMLHttpRequest.prototype.open = function (...args) { requests++; return open.apply(this, args); };
+		return true;
+	})()`)
+	do(t, page, "start two uploads", chooseFiles(nodetest.File(t, "a.wav", e2e.SongNumber(1)), nodetest.File(t, "b.wav", e2e.SongNumber(2))),
+		awaitElement("body", `reads === 2`))
+	do(t, page, "pause one and cancel the other",
+		click(row("a.wav", "sending")+` [data-action="pause"]`), visible(row("a.wav", "paused")),
+		click(row("b.wav", "sending")+` [data-action="cancel"]`), absent(row("b.wav", "sending")))
+
+	eval[bool](t, page, `(letRead(), true)`)
+	if sent := eval[int](t, page, `requests`); sent != 0 {
+		t.Errorf("got %d requests, want none", sent)
+	}
+	do(t, page, "resume", click(row("a.wav", "paused")+` [data-action="pause"]`), visible(in("a.wav", "play")))
+	if sent := eval[int](t, page, `requests`); sent == 0 {
+		t.Error("got no requests for the resumed upload, want some")
+	}
+}

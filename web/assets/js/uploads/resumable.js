@@ -111,6 +111,8 @@ export class Sending {
   #tus;
   #ended = false;
   #runs = false;
+  #starts = 0;
+  #print;
   #unfollow;
   #size;
   #broke = Infinity; // size of a growing chunk on which the connection broke; some proxies give no other sign
@@ -125,6 +127,7 @@ export class Sending {
    */
   constructor(file, user, hears, path = '', { beside = false, replace = false, temporary = false } = {}) {
     this.#size = file.size;
+    this.#print = printOf(file, user);
     // A mesh refuses temporary files until all its nodes are upgraded.
     const isUnsupported = (/** @type {any} */ error) => temporary && statusOf(error) === 409 && error.originalRequest?.getMethod() === 'POST';
     this.#tus = new tus.Upload(file, {
@@ -134,7 +137,7 @@ export class Sending {
         filename: file.name, written: new Date(file.lastModified).toISOString(), ...(path && { relativePath: path }),
         ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }), ...(temporary && { temporary: 'true', held: 'true' }),
       },
-      fingerprint: () => printOf(file, user),
+      fingerprint: () => this.#print,
       onUploadUrlAvailable: () => mine.add(pathOf(this.#tus.url)),
       onProgress: (/** @type {number} */ sent) => hears.sent(sent),
       onChunkComplete: (/** @type {number} */ size) => {
@@ -212,8 +215,11 @@ export class Sending {
   }
 
   /** Starts the upload, or resumes it after a pause or failure, with the current credentials. */
-  start() {
+  async start() {
     this.#runs = true;
+    const start = ++this.#starts;
+    await this.#print; // tus would wait for it too, but forgets an abort meanwhile
+    if (!this.#runs || start !== this.#starts) return;
     this.#setPiece(fits);
     this.#tus.start();
   }
