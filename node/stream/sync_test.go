@@ -317,7 +317,8 @@ func beepsIn(t *testing.T, path string, track int) (start float64, beeps []float
 	t.Helper()
 	const rate, loud = 8000, 1000 // a beep reaches only 1400 if both malla and this function mix it down from 5.1
 	first, spec := filepath.Join(t.TempDir(), "first"), fmt.Sprint("0:a:", track)
-	raw := contents(t, ffmpegtest.Make(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000", "-avoid_negative_ts", "disabled", "-f", "framecrc", first,
+	raw := contents(t, ffmpegtest.Make(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000",
+		"-avoid_negative_ts", "disabled", "-f", "framecrc", first,
 		"-map", spec, "-ac", "1", "-ar", "8000", "-f", "s16le"))
 	for line := range strings.Lines(string(contents(t, first))) {
 		if _, err := fmt.Sscanf(line, "0, %f,", &start); err == nil {

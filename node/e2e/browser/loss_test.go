@@ -62,7 +62,6 @@ func fullChunks(t *testing.T, dir string) int {
 // TestFailoverWhenThePagesNodeDies opens eight tabs, more than a browser has connections to a node, and kills that node while a song plays and a
 // file is on its way: all goes on at another node.
 func TestFailoverWhenThePagesNodeDies(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)
