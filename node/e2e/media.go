@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest"
-	"malla/node/nodetest/mediacache"
 )
 
 // Tone is a tone of that many seconds in a file with tags, each as name=value.
@@ -54,7 +54,7 @@ func Sound(seconds int) []byte {
 // Encode runs FFmpeg and returns the file that it writes.
 func Encode(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
-	data, err := os.ReadFile(mediacache.File(t, name, args...))
+	data, err := os.ReadFile(ffmpegtest.Make(t, name, args...))
 	if err != nil {
 		t.Fatal(err)
 	}

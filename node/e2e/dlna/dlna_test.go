@@ -19,8 +19,8 @@ import (
 
 	"malla/httpapi"
 	"malla/node"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest"
-	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/netns"
 	"malla/node/nodetest/suite"
 )
@@ -159,7 +159,7 @@ func asks(tv television) {
 func made(t *testing.T, name string, args ...string) httpapi.File {
 	t.Helper()
 	inputs := []string{"-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=4", "-f", "lavfi", "-i", "sine=sample_rate=44100:duration=4"}
-	f, err := os.Open(mediacache.File(t, name, append(inputs, args...)...))
+	f, err := os.Open(ffmpegtest.Make(t, name, append(inputs, args...)...))
 	if err != nil {
 		t.Fatal(err)
 	}

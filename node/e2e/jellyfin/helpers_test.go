@@ -15,8 +15,8 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest"
-	"malla/node/nodetest/mediacache"
 )
 
 type object = map[string]any
@@ -60,7 +60,7 @@ func (h *home) rest(request, body string) object {
 // ffmpeg returns the file that FFmpeg writes.
 func ffmpeg(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
-	return must(os.ReadFile(mediacache.File(t, name, args...)))
+	return must(os.ReadFile(ffmpegtest.Make(t, name, args...)))
 }
 
 // clip returns 20 seconds of H.264 and AAC, different for each pitch. more may add inputs.

@@ -19,9 +19,9 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/metadata"
 	"malla/node/nodetest"
-	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/simnet"
 )
 
@@ -126,7 +126,7 @@ func startHome(t *testing.T, nodes int, interval time.Duration) *home {
 func (h *home) set(name, value string) { h.Node(0).Set(h.admin, map[string]any{name: value}) }
 
 func (h *home) ffmpeg(name string, args ...string) []byte {
-	return must(os.ReadFile(mediacache.File(h.t, name, args...)))
+	return must(os.ReadFile(ffmpegtest.Make(h.t, name, args...)))
 }
 
 // put uploads a file and returns its id.

@@ -20,10 +20,15 @@ func Command(t testing.TB, args ...string) *exec.Cmd {
 	return exec.CommandContext(t.Context(), Installed(t).FFmpeg, inDialect(t, args)...)
 }
 
-// Make is like [mediacache.File], but [ffmpeg.FPSModeFlag] works in every version.
+// Make generates a file with FFmpeg, or finds it in package [mediacache], and returns its path in a new directory.
+// [ffmpeg.FPSModeFlag] works in every version.
 func Make(t testing.TB, name string, args ...string) string {
 	t.Helper()
-	return mediacache.File(t, name, inDialect(t, args)...)
+	path := filepath.Join(t.TempDir(), name)
+	if err := mediacache.Write(t.Context(), path, inDialect(t, args)...); err != nil {
+		t.Fatalf("make %s: %v", name, err)
+	}
+	return path
 }
 
 func inDialect(t testing.TB, args []string) []string {

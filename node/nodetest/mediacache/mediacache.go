@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"malla/node/nodetest/suite"
+	"malla/node/nodetest/repo"
 )
 
 // maxSize is the size in bytes of the largest file that is kept. Larger ones are mostly copies, which are cheap to make.
@@ -29,11 +29,11 @@ type cache struct {
 
 var shared = sync.OnceValues(func() (cache, error) {
 	program, err := exec.LookPath("ffmpeg")
-	if err != nil || !testing.Testing() || suite.Root == "" {
+	if err != nil || !testing.Testing() || repo.Root == "" {
 		return cache{program: program}, err
 	}
 	version, err := exec.Command(program, "-version").Output()
-	return cache{dir: filepath.Join(suite.Root, ".cache", "media"), program: program, version: string(version)}, err
+	return cache{dir: filepath.Join(repo.Root, ".cache", "media"), program: program, version: string(version)}, err
 })
 
 // Write creates the file at path with FFmpeg. args are all arguments before that path, and must name no other output.
@@ -43,16 +43,6 @@ func Write(ctx context.Context, path string, args ...string) error {
 		return fmt.Errorf("ffmpeg: %w", err)
 	}
 	return c.write(ctx, path, args)
-}
-
-// File is like [Write] for a file in a new directory of the test, and returns its path.
-func File(t testing.TB, name string, args ...string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := Write(t.Context(), path, args...); err != nil {
-		t.Fatalf("make %s: %v", name, err)
-	}
-	return path
 }
 
 func (c cache) write(ctx context.Context, path string, args []string) error {

@@ -8,13 +8,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/repo"
 )
 
 // command returns the words that a program prints in the repository.
 func command(t *testing.T, program string, args ...string) []string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), Tool(t, program), args...)
-	cmd.Dir, cmd.Stderr = Root, t.Output()
+	cmd.Dir, cmd.Stderr = repo.Root, t.Output()
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%s %s: %v", program, args, err)
@@ -31,7 +33,7 @@ func packages(t *testing.T, condition string) []string {
 // list returns the words that a pattern finds in a file of the repository.
 func list(t *testing.T, file, pattern string) []string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(Root, file))
+	text, err := os.ReadFile(filepath.Join(repo.Root, file))
 	found := regexp.MustCompile(pattern).FindSubmatch(text)
 	if err != nil || found == nil {
 		t.Fatalf("%s has no %s: %v", file, pattern, err)

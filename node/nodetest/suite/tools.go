@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"malla/node/nodetest/repo"
 )
 
 // FastCompile is a flag for tests that build another version of malla. It halves the time that
@@ -27,7 +29,7 @@ func Tool(t testing.TB, names ...string) string {
 	t.Helper()
 	Slow(t)
 	for _, name := range names {
-		for _, dir := range []string{"", filepath.Join(Root, ".cache/tools/bin"), "/usr/sbin"} {
+		for _, dir := range []string{"", filepath.Join(repo.Root, ".cache/tools/bin"), "/usr/sbin"} {
 			if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil {
 				return path
 			}
@@ -48,7 +50,7 @@ func Chromium(t testing.TB) string {
 func NodeModule(t testing.TB, name string) string {
 	t.Helper()
 	Tool(t, "node")
-	path := filepath.Join(Root, ".ci/node_modules", name)
+	path := filepath.Join(repo.Root, ".ci/node_modules", name)
 	if _, err := os.Stat(path); err != nil {
 		Missing(t, name+" from npm")
 	}
@@ -62,14 +64,3 @@ func Commit(t testing.TB, commit string) {
 		Missing(t, "the git history with commit "+commit)
 	}
 }
-
-// Root is the top directory of the repository, or empty if the process was started outside of it.
-var Root = func() string {
-	dir, _ := os.Getwd()
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir
-		}
-	}
-	return ""
-}()

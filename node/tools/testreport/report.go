@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"malla/node/nodetest/suite"
 )
 
 // An event is a line of `go test -json`. The action "command" comes from .ci/test, and its output is
@@ -82,7 +80,7 @@ func (r *report) add(e event) {
 		r.running[dir] = &run{output: map[string][]byte{}, expected: map[string]bool{}}
 	}
 	switch p := r.running[dir]; {
-	case e.Action == "attr" && e.Key == suite.SkipAttribute:
+	case e.Action == "attr" && e.Key == "expected-skip": // suite.SkipAttribute
 		p.expected[e.Test] = true
 	case e.Action == "output" && cpuLine.MatchString(e.Output):
 		fmt.Sscanf(e.Output, "cputime: %f", &p.cpu)
