@@ -275,31 +275,36 @@ func TestUntrustedMeshGetsNoToken(t *testing.T) {
 	})
 }
 
+// A liarsAnswer returns the result and the output that a node sends for an order.
+type liarsAnswer func(*testing.T, wire.Order) (wire.Result, []byte)
+
 func TestUntrustedResultsAreChecked(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	film, _ := numberedFilm(t)
 	clip := e2e.Generated(t, "film.mp4")
 	inClip, inFilm := nodetest.File(t, "clip.mp4", clip), nodetest.File(t, "film.mp4", film)
-	whole := func(args ...string) func(wire.Order) (wire.Result, []byte) {
+	whole := func(args ...string) liarsAnswer {
 		output := e2e.Encode(t, "out.mkv", append([]string{"-i", inClip, "-c:v", "libx264", "-preset", "ultrafast", "-c:a", "aac"}, args...)...)
-		return func(wire.Order) (wire.Result, []byte) {
+		return func(*testing.T, wire.Order) (wire.Result, []byte) {
 			return wire.Result{Run: ffmpeg.Result{Log: "the input is damaged"}}, output
 		}
 	}
-	segment := func(filter string) func(wire.Order) (wire.Result, []byte) {
-		return func(o wire.Order) (wire.Result, []byte) {
+	segment := func(filter string) liarsAnswer {
+		return func(t *testing.T, o wire.Order) (wire.Result, []byte) {
 			cut := fmt.Sprintf("trim=start_frame=%d:end_frame=%d,setpts=PTS-STARTPTS,%s", o.Segment.From, o.Segment.To, filter)
 			return wire.Result{}, e2e.Encode(t, "out.mp4", "-i", inFilm, "-an", "-vf", cut, "-preset", "ultrafast")
 		}
 	}
-	says := func(r wire.Result) func(wire.Order) (wire.Result, []byte) {
-		return func(wire.Order) (wire.Result, []byte) { return r, []byte("ffconcat version 1.0\nfile /etc/passwd\n") }
+	says := func(r wire.Result) liarsAnswer {
+		return func(*testing.T, wire.Order) (wire.Result, []byte) {
+			return r, []byte("ffconcat version 1.0\nfile /etc/passwd\n")
+		}
 	}
 	rows := []struct {
 		reason string
 		split  bool
-		answer func(wire.Order) (wire.Result, []byte)
+		answer liarsAnswer
 	}{
 		{"do not match the original", false, whole("-vf", "negate")},
 		{"ends", false, whole("-t", "0.5")},
@@ -323,7 +328,7 @@ func TestUntrustedResultsAreChecked(t *testing.T) {
 			liar, input := join(t, admin, name), map[bool]string{false: "clip.mp4", true: "film.mp4"}[row.split]
 			id := convert(t, admin, input, "mkv", slowly)
 			_, o, _ := liar.awaitOrder("")
-			result, output := row.answer(o)
+			result, output := row.answer(t, o)
 			nodetest.Eventually(t, "the attempt fails because "+row.reason, func() error {
 				liar.answerAll(result, output, func(other wire.Order) bool { return reflect.DeepEqual(other.Segment, o.Segment) }) // it may be asked twice
 				job, err := admin.Job(t.Context(), id)

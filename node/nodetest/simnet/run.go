@@ -44,6 +44,7 @@ func Run(t *testing.T, f func(t *testing.T)) {
 			panic(p)
 		}
 	}()
+	_ = t.Context().Done() // made here, because the test would crash at its end if f made this channel
 	skipped := false
 	synctest.Test(t, func(t *testing.T) {
 		b.enter()

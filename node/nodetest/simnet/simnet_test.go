@@ -137,3 +137,13 @@ func TestRunPassesASkipOn(t *testing.T) {
 		t.Error("the test went on, want it skipped")
 	}
 }
+
+func TestRunMayUseTheContextOfTheOuterTest(t *testing.T) {
+	var done <-chan struct{}
+	t.Run("outer", func(outer *testing.T) {
+		Run(outer, func(*testing.T) { done = outer.Context().Done() })
+	})
+	if _, open := <-done; open {
+		t.Error("got an open channel, want it closed with its test")
+	}
+}
