@@ -14,7 +14,7 @@ import (
 )
 
 func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=162x122:rate=25:duration=1", "-f", "lavfi", "-i", "sine=duration=1",
@@ -24,7 +24,6 @@ func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 		depth         int
 	}{{"mp4", "av1", 8}, {"mkv", "av1", 10}, {"webm", "av1", 8}, {"mp4", "libaom-av1", 10}, {"mp4", "h264", 10}, {"mkv", "hevc", 10}, {"webm", "vp9", 10}} {
 		t.Run(fmt.Sprint(row), func(t *testing.T) {
-			suite.LongExcept(t, "{mkv_av1_10}", "{mkv_hevc_10}")
 			s := spectest.To(row.format, spec.Options{VideoCodec: row.codec, VideoBitDepth: row.depth, Preset: "ultrafast"})
 			if err := r.CheckEncoders(s.Encoders()); err != nil {
 				t.Skip(err)

@@ -113,7 +113,7 @@ func TestAwkwardFilmsAreCutExactlyOrNotAtAll(t *testing.T) {
 	for _, row := range awkwards(t) {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			suite.LongExcept(t, "variable rate with reordering", "film later than sound")
+			suite.LongExcept(t, "variable rate with reordering")
 			in := ffmpegtest.Make(t, row.file, row.make...)
 			if row.spoil != nil {
 				if err := os.WriteFile(in, row.spoil(mediatest.Read(t, in)), 0o600); err != nil {

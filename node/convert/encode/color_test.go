@@ -17,7 +17,7 @@ import (
 // container does not tell, a player takes for that.
 func TestColoursStayWhatTheyAre(t *testing.T) {
 	t.Parallel()
-	suite.Slow(t)
+	suite.Long(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "color=white:size=64x48:rate=10:duration=2", "-vf", "scale=out_range=pc,format=yuv420p,setparams=range=pc:colorspace=bt709:color_primaries=bt709:color_trc=bt709",
 		"-c:v", "libvpx-vp9", "-deadline", "realtime", "-g", "10", "-color_range", "pc",

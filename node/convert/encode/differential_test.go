@@ -27,7 +27,7 @@ func TestDifferential(t *testing.T) {
 	t.Parallel()
 	for n := range 40 {
 		t.Run(strconv.Itoa(n), func(t *testing.T) {
-			suite.LongExcept(t, "1", "2")
+			suite.LongExcept(t, "2")
 			t.Parallel()
 			dice := &filmDice{Rand: suite.Rand(t), t: t}
 			r, in := ffmpegtest.Runner(t), dice.film()

@@ -33,12 +33,12 @@ func decodedTimes(t *testing.T, path string) string {
 }
 
 func TestHeldLastFrameKeepsItsLength(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	held, r := heldFilm(t), ffmpegtest.Runner(t)
 	times := decodedTimes(t, held)
 	for _, pair := range []string{"mp4 mp4", "mkv mkv", "mp4 mkv", "mkv mp4", "mp4 webm"} {
 		t.Run(pair, func(t *testing.T) {
-			suite.LongExcept(t, "mp4_mp4", "mp4_mkv")
 			in := held
 			from, to, _ := strings.Cut(pair, " ")
 			if from == "mkv" && ffmpegtest.IsVersion5() {

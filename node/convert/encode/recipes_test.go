@@ -344,7 +344,7 @@ func TestEncoderParamsAreTriedBeforeAnyWork(t *testing.T) {
 }
 
 func TestCeilingExplainsPoorPictures(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=2,noise=alls=60:allf=t,hue=H=40*t -preset ultrafast -g 24")...)
 	wholeAndSplit(t, requested(t, in, "mkv", `{"crf":15,"preset":"superfast","max_bitrate":"16k"}`))

@@ -62,7 +62,7 @@ func TestAnAVIOfKeyPicturesIsCutRight(t *testing.T) {
 }
 
 func TestTimingKeepsATimecode(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "code.mov", ffmpegtest.TinyArgs("25", "0.8", "-pix_fmt", "yuv420p",

@@ -39,7 +39,7 @@ func pitches(t *testing.T, path string, track, channel int) (all []int) {
 }
 
 func TestTracksThatOutlastTheRecording(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	t.Parallel()
 	const (
 		early   = "1\n00:00:00,500 --> 00:00:01,000\nEarly\n\n"
@@ -51,7 +51,6 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "whole.mkv": whole, "whole.mp4": whole,
 		"untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "long.mkv")
 			r := ffmpegtest.Runner(t)
 			if (text == long || text == whole) && ffmpegtest.IsOld(t) {
 				t.Skip("this FFmpeg cannot shorten a subtitle")

@@ -42,7 +42,7 @@ func list(t *testing.T, file, pattern string) []string {
 }
 
 func TestQuickTestsLinkNoLargeLibraries(t *testing.T) {
-	quick := packages(t, `set == "quick"`)
+	quick := packages(t, `set != "slow"`)
 	if !slices.Contains(quick, "./node/e2e/releases") {
 		t.Fatalf("got the packages %q, want node/e2e/releases among them", quick)
 	}
@@ -59,9 +59,16 @@ func TestQuickTestsLinkNoLargeLibraries(t *testing.T) {
 
 func TestPackagesAndWorkflowsLeaveNothingOut(t *testing.T) {
 	groups := list(t, "Makefile", `(?m)^GROUPS *=(.*)`)
-	known := `NF == 5 && group ~ /^(` + strings.Join(groups, "|") + `)$/ && set ~ /^(quick|slow)$/ && how ~ /^(together|alone|race)$/`
+	known := `NF == 5 && group ~ /^(` + strings.Join(groups, "|") + `)$/ && set ~ /^(quick|mixed|slow)$/ && how ~ /^(together|alone|race)$/`
 	if wrong := packages(t, "!("+known+")"); len(wrong) > 0 {
 		t.Errorf("the rows of %s in .ci/packages have words that its head does not explain", wrong)
+	}
+
+	if listed := list(t, ".ci/packages", `(?s)\n# directory(.*)`); slices.Contains(listed, "quick") {
+		t.Error("a row of .ci/packages says quick, want mixed: CI would miss the slow tests that the package gets later")
+	}
+	if left := packages(t, `set == "quick"`); !slices.Contains(left, "./node/ports") || slices.Contains(left, "./node/organizer") {
+		t.Errorf("got %s as packages with only quick tests, want node/ports among them, but not node/organizer", left)
 	}
 
 	for workflow, variable := range map[string]string{"test.yml": "CI_PARTS", "test-all.yml": "ALL_PARTS"} {
