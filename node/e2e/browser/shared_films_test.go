@@ -13,17 +13,14 @@ import (
 func TestSharedFilmOutlastsItsFileInABrowser(t *testing.T) {
 	_, page, ana := signedIn(t)
 	const old, next, option = "Tide (2020) - 720p.mp4", "Tide (2020) - 1080p.mp4", `#sheet [name="any_version"]`
-	add := func(name, size string) string {
-		return e2e.Put(t, ana, "Films/"+name, e2e.Encode(t, "tide.mp4", "-f", "lavfi", "-i", "testsrc2=r=5:d=30:s="+size, "-pix_fmt", "yuv420p")).ID
-	}
-	first := add(old, "160x90")
+	first := putVersion(t, ana, old, "160x90").ID
 	link := linked(t, page, nil, click(shelf("films")), click(in(old, "more")), click(of("share")), click("#share-more"), click(option))
 	do(t, page, "share it with everyone", click(in(old, "more")), click(of("open")), click(`#sheet [value="everyone"]`), click(option),
 		click(confirm), hidden("#sheet"))
 	if _, err := ana.Delete(t.Context(), first); err != nil {
 		t.Fatal(err)
 	}
-	add(next, "320x180")
+	e2e.Put(t, ana, "Films/"+next, tide(t, "320x180"))
 	nodetest.Eventually(t, "the new file is shared", func() error {
 		all, err := ana.Shares(t.Context())
 		if err == nil && (len(all) != 1 || all[0].Media != next) {

@@ -90,17 +90,24 @@ func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {
 	becomes(t, page, "the address still works", title, "Stew")
 }
 
+// putVersion stores a file of a film. An edit records it under that film at once: the leader takes half a second, and a test may
+// delete it sooner.
+func putVersion(t *testing.T, c *httpapi.Client, name, size string) httpapi.Media {
+	t.Helper()
+	m := e2e.Put(t, c, "Films/"+name, tide(t, size))
+	e2e.Must(t)(c.Edit(t.Context(), m.ID, httpapi.MediaChange{Tags: map[string]*string{"genre": new("Drama")}}))
+	return m
+}
+
+func tide(t *testing.T, size string) []byte {
+	t.Helper()
+	return e2e.Encode(t, "tide.mp4", "-f", "lavfi", "-i", "testsrc2=r=5:d=30:s="+size, "-pix_fmt", "yuv420p")
+}
+
 func TestFilmKeepsItsPageWhenAVersionIsDeletedInABrowser(t *testing.T) {
 	suite.Long(t)
 	nd, page, ana := signedIn(t)
-	add := func(version, size string) httpapi.Media {
-		m := e2e.Put(t, ana, "Films/Tide (2020) - "+version+".mp4", e2e.Encode(t, "tide.mp4", "-f", "lavfi", "-i", "testsrc2=r=5:d=30:s="+size))
-		// An edit records the file under its film, which the leader would do a moment later.
-		if _, err := ana.Edit(t.Context(), m.ID, httpapi.MediaChange{Tags: map[string]*string{"genre": new("Drama")}}); err != nil {
-			t.Fatal(err)
-		}
-		return m
-	}
+	add := func(version, size string) httpapi.Media { return putVersion(t, ana, "Tide (2020) - "+version+".mp4", size) }
 	remove := func(m httpapi.Media) {
 		if _, err := ana.Delete(t.Context(), m.ID); err != nil {
 			t.Fatal(err)
