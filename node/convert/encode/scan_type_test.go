@@ -154,7 +154,9 @@ func TestScanTypesShowEachPictureOnceWholeAndInSegments(t *testing.T) {
 			random := suite.Rand(t)
 			o := spec.Options{FPS: pick(random, kind.fps...)}
 			if random.IntN(2) == 0 {
-				o.From, o.To = float64(random.IntN(1000))/1000, pick(random, 0, 3.5+float64(random.IntN(500))/1000)
+				const length = 3                             // seconds; less of a VOB may be too little to split, since its segments need two GOPs each
+				o.From = float64(random.IntN(1000)|1) / 1000 // never midway between two frames, where both roundings are right
+				o.To = pick(random, 0, o.From+length+float64(random.IntN(300))/1000)
 			}
 			in, format := numberedFilm(t, kind.name, pick(random, "in.ts", "in.mkv", "in.vob"), random.IntN(5)), pick(random, "mp4", "mkv")
 			t.Logf("%s to %s at %v frames per second, from %v to %v", filepath.Base(in), format, o.FPS, o.From, o.To)
