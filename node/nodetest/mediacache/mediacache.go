@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
 
@@ -79,13 +80,17 @@ func (c cache) run(ctx context.Context, path string, args []string) error {
 	return nil
 }
 
-// indirect matches arguments that make FFmpeg use more than the files that are arguments themselves:
-// lists of files, addresses, a second pass, and paths in filters and options.
-var indirect = regexp.MustCompile(`^concat(:|$)|^(hls|dash|segment|tee|-pass)$|\.(m3u8|ffconcat|idx)$|://|(^|[=:|'])(/[\w.-]+/|[A-Z]:\\|testdata/)`)
+// indirect matches arguments that make FFmpeg use more than the files that are arguments themselves.
+var indirect = regexp.MustCompile(strings.Join([]string{
+	`^concat(:|$)|\.(m3u8|mpd|idx)$`,                     // lists of files
+	`^(hls|dash|segment|tee|-pass)$|%\d*d\.`,             // several outputs
+	`://|(^|[=:|'])(/[\w.-]+/|[A-Z]:\\|testdata/)`,       // addresses and paths
+	`\b(a?movie|subtitles|ass|(text|font)?file(name)?)=`, // filters that read a file
+}, "|"))
 
 // entry returns where the result of a call is kept, or false if the call may depend on something unknown.
 func (c cache) entry(path string, args []string) (string, bool) {
-	if c.dir == "" {
+	if c.dir == "" || indirect.MatchString(filepath.Base(path)) {
 		return "", false
 	}
 
@@ -96,7 +101,7 @@ func (c cache) entry(path string, args []string) (string, bool) {
 		isFile := err == nil && info.Mode().IsRegular() && info.Size() <= maxSize
 		if isFile {
 			data, err := os.ReadFile(arg)
-			if err != nil {
+			if err != nil || bytes.HasPrefix(data, []byte("ffconcat")) {
 				return "", false
 			}
 			arg = filepath.Base(arg) // an attachment keeps its name

@@ -74,11 +74,19 @@ func TestCacheKeepsNothingThatDependsOnOtherFiles(t *testing.T) {
 		{"-i", filepath.Join(t.TempDir(), "%d.png")},
 		{"-vf", "subtitles=" + file(t, "in.srt", "one")},
 		{"-vf", "movie='testdata/logo.png'"},
+		{"-vf", "movie=logo.png"},
+		{"-i", file(t, "list.txt", "ffconcat version 1.0\nfile a.mp4")},
 		{"-pass", "2"},
 	} {
 		if first, second := call(t, c, "a.mkv", args...), call(t, c, "a.mkv", args...); first == second {
 			t.Errorf("%q: got the file of call %s twice, want a new one", args, first)
 		}
+	}
+}
+
+func TestCacheKeepsNoPlaylistWithoutItsSegments(t *testing.T) {
+	if c := counting(t); call(t, c, "a.m3u8") != "1" || call(t, c, "a.m3u8") != "2" {
+		t.Error("got the first playlist twice, want a new one")
 	}
 }
 
