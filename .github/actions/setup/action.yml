@@ -11,10 +11,15 @@ runs:
       with:
         go-version-file: go.mod
         cache: false
+    # A cache is saved only under a new key. One for each commit would soon exceed GitHub's limit.
+    - id: date
+      shell: bash
+      run: echo "week=$(date +%G-%V)" >>"$GITHUB_OUTPUT"
     - uses: actions/cache@v4
       with:
         path: |
           ~/.cache/go-build
           ~/go/pkg/mod
           .cache/media
-        key: ${{ inputs.part }}-${{ runner.os }}-${{ hashFiles('go.mod', 'go.sum') }}
+        key: ${{ inputs.part }}-${{ runner.os }}-${{ hashFiles('go.mod', 'go.sum') }}-${{ steps.date.outputs.week }}
+        restore-keys: ${{ inputs.part }}-${{ runner.os }}-
