@@ -166,7 +166,7 @@ func TestRotationUnderLoad(t *testing.T) {
 // TestRotationWhereNodesDie: in each phase the leader dies, and another node;
 // both come back with the flag of their first start.
 func TestRotationWhereNodesDie(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -25,8 +25,11 @@ import (
 // pagePorts are those that stand in the pages. Each gets a reserved one in its place.
 var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 
-// pagesInCI are the README, and the guides for converting, access, backups, recovery and upgrades.
-var pagesInCI = []string{"README", "convert", "recipes", "automation", "lending", "two-computers", "users", "sharing", "backup", "recovery", "upgrading"}
+// pagesInCI are the README, and the guides for converting, access, durability and upgrades.
+var pagesInCI = []string{
+	"README", "convert", "recipes", "automation", "lending", "two-computers",
+	"users", "sharing", "scripts", "mesh", "three-nodes", "backup", "recovery", "upgrading",
+}
 
 // TestCommands runs the examples of the README, the tutorials and the guides. Each page
 // gets a shell that session.sh makes, in a copy of the repository without data.

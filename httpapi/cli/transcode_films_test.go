@@ -163,7 +163,7 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 }
 
 func TestTranscodeFailsIfNoNodeMakesTheRightPictures(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.writeStill("a.mkv")
 		r.fails(1, "do not match the original", "transcode", r.at("a.mkv"), r.at("b.mkv"), "--preset", "veryslow")

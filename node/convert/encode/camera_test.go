@@ -17,7 +17,7 @@ import (
 
 func TestCameraMetadataIsKeptOrNamed(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "in.mov", append(ffmpegtest.KeyedArgs, "-movflags", "use_metadata_tags",
 		"-metadata", "title=Sea", "-metadata", "com.apple.quicktime.model=iPhone 15",

@@ -36,7 +36,7 @@ func TestChaptersKeepTheirTimesAndAreNeverEmpty(t *testing.T) {
 		{"mp4", 0, 1, ""},
 	} {
 		t.Run(fmt.Sprint(row.format, " ", row.from, " ", row.to), func(t *testing.T) {
-			suite.LongExcept(t, "mp4_0_0", "mkv_2_4")
+			suite.LongExcept(t, "mp4_0_0", "mkv_2_4", "mp3_1_2")
 			t.Parallel()
 			for _, out := range bothWaysOrSong(t, in, spectest.To(row.format, spec.Options{From: row.from, To: row.to})) {
 				all, err := r.ProbeChapters(t.Context(), ffmpeg.Params{Input: out, Info: ffmpegtest.Probe(t, r, out)})

@@ -11,7 +11,7 @@ import (
 )
 
 func TestDenoiseIsTheSameInSegments(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Make(t, "noisy.mkv", "-f", "lavfi", "-i", "color=gray:size=64x48:duration=2,noise=c0s=8:c0f=t", "-c:v", "libx264", "-qp", "1", "-g", "25")

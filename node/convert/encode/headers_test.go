@@ -44,7 +44,7 @@ func notesOf(t *testing.T, r *ffmpeg.Runner, in, format string, o spec.Options) 
 }
 
 func TestHeadersThatAreWrongOrRareDoNotStopAConversion(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	const film, song = "-f lavfi -i testsrc2=s=64x48:r=25:d=2 ", "-f lavfi -i sine=d=2 "
 	put := func(marker string, after int, value uint32) func([]byte) []byte {
 		return func(b []byte) []byte {

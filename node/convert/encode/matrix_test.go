@@ -39,7 +39,7 @@ type matrix struct {
 // ffprobe, decoded as a whole and judged by a program that is not FFmpeg.
 // testdata/matrix.golden says which way each one goes.
 func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, format := range slices.Sorted(maps.Keys(checkers)) {
 		suite.Tool(t, checkers[format].program)
 	}
@@ -49,6 +49,7 @@ func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	t.Run("from", func(t *testing.T) {
 		for _, in := range inputs {
 			t.Run(strings.ReplaceAll(in.name, " ", "_"), func(t *testing.T) {
+				suite.LongExcept(t, "reordered pictures")
 				t.Parallel()
 				m.row(t, in)
 			})

@@ -29,7 +29,7 @@ func corners(t testing.TB, path string) [4]int {
 }
 
 func TestMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	film := mediatest.Read(t, ffmpegtest.Make(t, "grey.mp4",
 		"-f", "lavfi", "-i", "color=black:size=64x32:rate=10:duration=0.3,geq=lum=gt(X\\,31)*64+gt(Y\\,15)*128:cb=128:cr=128",

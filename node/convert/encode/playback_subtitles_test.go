@@ -60,7 +60,7 @@ func TestSubtitlesKeepTimesPlacesAndFlags(t *testing.T) {
 
 func TestSubtitlesFromClosedCaptions(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	for name, encoder := range map[string]string{"in.ts": "mpeg2video", "in.mp4": "libx264"} {
 		in := encode.CaptionedVideo(t, name, encoder)

@@ -50,7 +50,7 @@ func TestColorTagsThatFiltersRefuseAreStreamed(t *testing.T) {
 
 func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	want := media.Traits{Projection: media.Equirectangular, Sphere: media.Sphere{Pose: [3]int{90}, Bounds: [4]float64{0, 0, 0.25, 0.25}}, Stereo: "left_right"}
 	in := encode.VideoWith(t, "mp4", want)

@@ -174,7 +174,7 @@ func TestRecipesOfOtherTools(t *testing.T) {
 }
 
 func TestRecipeWithFilmGrainIsScoredWithoutIt(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=320x180:r=24:d=1,gblur=sigma=8,noise=c0s=9:c0f=t -f lavfi -i sine=d=1 -crf 8 -g 12")...)
 	p := requested(t, in, "mkv", `{"video_codec":"av1","preset":8,"tune":"vq","film_grain":25,"audio_codec":"copy"}`)
@@ -344,7 +344,7 @@ func TestEncoderParamsAreTriedBeforeAnyWork(t *testing.T) {
 }
 
 func TestCeilingExplainsPoorPictures(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=2,noise=alls=60:allf=t,hue=H=40*t -preset ultrafast -g 24")...)
 	wholeAndSplit(t, requested(t, in, "mkv", `{"crf":15,"preset":"superfast","max_bitrate":"16k"}`))

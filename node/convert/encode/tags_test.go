@@ -45,7 +45,7 @@ func TestConversionsHaveTagsByTheirUsualNames(t *testing.T) {
 
 // What FFmpeg has no place for in an M4A is there all the same.
 func TestWordsAreKept(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	tags := []string{"-metadata", "title=Words", "-metadata", "LYRICS=First line\nSecond line", "-metadata", "REPLAYGAIN_TRACK_GAIN=+9.50 dB",

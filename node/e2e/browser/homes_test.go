@@ -28,7 +28,6 @@ func reads(t *testing.T, page context.Context, selector, want string) {
 // TestSeveralHomesInABrowser keeps copies in one of three homes, and keeps using that home while
 // the other two are offline.
 func TestSeveralHomesInABrowser(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3, inThreeHomes)

@@ -16,7 +16,6 @@ import (
 )
 
 func TestWithoutAQuorumReadsGoOn(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)

@@ -195,7 +195,7 @@ func TestOfflineModeConfirmsNoChangeOfAccess(t *testing.T) {
 }
 
 func TestOfflineModeEndsWithTheSecret(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		ctx := t.Context()
