@@ -107,7 +107,9 @@ func tide(t *testing.T, size string) []byte {
 func TestFilmKeepsItsPageWhenAVersionIsDeletedInABrowser(t *testing.T) {
 	suite.Long(t)
 	nd, page, ana := signedIn(t)
-	add := func(version, size string) httpapi.Media { return putVersion(t, ana, "Tide (2020) - "+version+".mp4", size) }
+	add := func(version, size string) httpapi.Media {
+		return putVersion(t, ana, "Tide (2020) - "+version+".mp4", size)
+	}
 	remove := func(m httpapi.Media) {
 		if _, err := ana.Delete(t.Context(), m.ID); err != nil {
 			t.Fatal(err)
