@@ -70,12 +70,14 @@ func loadKnownPeers(dir string) (*knownPeers, error) {
 }
 
 // learn records the addresses of a live node. One that has worked is replaced only by another that has.
-// own is this node's address.
+// own is this node's address. Loopback is never kept beside another address: any machine announces it
+// while its network is down, and [knownPeer.Local] finds the nodes of this one.
 func (k *knownPeers) learn(p peer, own netip.Addr) {
 	saved, known := k.get(p.meta.id)
 	at := hostPort(p.host(), p.gossipPort())
 	if !known || p.route.via.IsValid() {
 		earlier := distinct(append([]string{at, saved.Gossip}, saved.Earlier...))[1:]
+		earlier = slices.DeleteFunc(earlier, func(addr string) bool { return ipOf(addr).IsLoopback() })
 		saved = knownPeer{
 			ID: p.meta.id, Gossip: at, Peer: hostPort(p.host(), p.meta.peerPort), Local: p.host() == own || saved.Local && saved.Gossip == at,
 			Earlier: earlier[:min(len(earlier), maxEarlier)],
@@ -83,7 +85,7 @@ func (k *knownPeers) learn(p peer, own netip.Addr) {
 	}
 	saved.Untried = nil
 	for _, ip := range p.announced() {
-		if addr := hostPort(ip, p.gossipPort()); addr != saved.Gossip {
+		if addr := hostPort(ip, p.gossipPort()); addr != saved.Gossip && !ip.IsLoopback() {
 			saved.Untried = append(saved.Untried, addr)
 		}
 	}
