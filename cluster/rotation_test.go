@@ -178,18 +178,15 @@ func TestRotationWhereNodesDie(t *testing.T) {
 			leader := m.leader(nodes...)
 			others := slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n == leader })
 			held, asked := others[0], others[1]
-			if phase == state.SecretPreparing {
-				hold(held)
-			}
+			hold(held)
 			asked.rotate(time.Hour)
-			if phase == state.SecretSwitching {
-				poll.Until(t, "all are prepared", func() error {
-					if r := held.state.View().Rotation(); int(r.Epoch) != epoch+1 || !slices.Contains(r.Prepared, held.id()) {
-						return errors.New("not yet")
+			if phase == state.SecretSwitching { // its own loop could switch before the test holds it again
+				poll.Until(t, "the held node is prepared", func() error {
+					if r := held.state.View().Rotation(); int(r.Epoch) == epoch+1 && slices.Contains(r.Prepared, held.id()) {
+						return nil
 					}
-					return nil
+					return errors.Join(errors.New("not yet"), held.c.rotation.step(t.Context()))
 				})
-				hold(held)
 			}
 			poll.Until(t, "the mesh is "+string(phase), held.phase(phase))
 			leader.kill()
