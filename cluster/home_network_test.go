@@ -97,7 +97,7 @@ func (s *stormyHome) mend() {
 func inStormyHomes(t *testing.T, test func(t *testing.T, s *stormyHome)) {
 	t.Parallel()
 	seed := suite.Seed(t)
-	for i := range suite.Size[uint64](4, 40) {
+	for i := range suite.Size[uint64](3, 40) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			if i >= 2 {
 				suite.Slow(t)

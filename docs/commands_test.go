@@ -28,7 +28,7 @@ var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 // pagesInCI are the README, and the guides for converting, access, durability and upgrades.
 var pagesInCI = []string{
 	"README", "convert", "recipes", "automation", "lending", "two-computers",
-	"users", "sharing", "scripts", "mesh", "three-nodes", "backup", "recovery", "upgrading",
+	"users", "sharing", "scripts", "three-nodes", "backup", "recovery", "upgrading",
 }
 
 // TestCommands runs the examples of the README, the tutorials and the guides. Each page

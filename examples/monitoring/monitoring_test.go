@@ -53,6 +53,7 @@ func read(t *testing.T, name string) string {
 }
 
 func TestDashboardsHaveData(t *testing.T) {
+	suite.Long(t)
 	suite.Tool(t, "prometheus")
 	ctx, dir := t.Context(), t.TempDir()
 	must := func(_ any, err error) {

@@ -78,9 +78,12 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantHello(1, in, p.Output)
-		for _, c := range []spec.Request{spectest.To("webm", spec.Options{}),
-			spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), spectest.To("mp4", spec.Options{FPS: 24}),
-			spectest.To("mkv", spec.Options{VideoCodec: spec.X265.Name}), spectest.To("webm", spec.Options{From: 0.5})} {
+		requests := []spec.Request{
+			spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), spectest.To("webm", spec.Options{From: 0.5}),
+			spectest.To("webm", spec.Options{}), spectest.To("mp4", spec.Options{FPS: 24}),
+			spectest.To("mkv", spec.Options{VideoCodec: spec.X265.Name}),
+		}
+		for _, c := range suite.Size(requests[:2], requests) {
 			wantHello(1-c.From, encode.BothWays(t, r, in, c)...)
 		}
 		for format, lost := range map[string]bool{"webm": false, "avi": true} {

@@ -54,14 +54,14 @@ func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 	r := ffmpegtest.Runner(t)
 	want := media.Traits{Projection: media.Equirectangular, Sphere: media.Sphere{Pose: [3]int{90}, Bounds: [4]float64{0, 0, 0.25, 0.25}}, Stereo: "left_right"}
 	in := encode.VideoWith(t, "mp4", want)
-	for _, format := range []string{"mp4", "mov", "mkv", "webm"} {
+	for _, format := range suite.Size([]string{"mp4", "mkv"}, []string{"mp4", "mov", "mkv", "webm"}) {
 		encode.WantVideoTraits(t, r, want, encode.BothWays(t, r, in, spectest.To(format, spec.Options{}))...)
 		encode.WantVideoTraits(t, r, want, encode.BothWays(t, r, in, spectest.To(format, spec.Options{Resolution: "240p", Preset: "ultrafast"}))...)
 	}
 	encode.WantVideoTraits(t, r, want, streamed(t, r, in))
 
 	packed := ffmpegtest.Make(t, "packed.mp4", append(encode.PlainVideoArgs, "-x264-params", "frame-packing=4")...)
-	for _, format := range []string{"mp4", "mkv", "webm"} {
+	for _, format := range suite.Size([]string{"mkv"}, []string{"mp4", "mkv", "webm"}) {
 		encode.WantVideoTraits(t, r, media.Traits{Stereo: "top_bottom"}, encode.BothWays(t, r, packed, spectest.To(format, spec.Options{}))...)
 	}
 	encode.WantVideoTraits(t, r, media.Traits{},

@@ -35,6 +35,7 @@ const pageIsKept = `caches.match('/app/library').then((page) => Boolean(page && 
 
 // TestOfflineAlbumPlaysWithoutANetwork keeps a book on the device and hears it while its node is gone, which then learns how far that was.
 func TestOfflineAlbumPlaysWithoutANetwork(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	nd, page := nodetest.New(t, 1).Node(0), browser(t)

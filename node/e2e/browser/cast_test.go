@@ -86,6 +86,7 @@ func stands(t *testing.T, television context.Context, what, expression string) {
 
 // TestCastASong has a television play a song's file, and takes it back.
 func TestCastASong(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	nd, screen := nodetest.New(t, 1).Node(0), television(t)

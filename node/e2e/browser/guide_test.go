@@ -50,6 +50,7 @@ func directory(name string) chromedp.CSS {
 }
 
 func TestGuideLeadsToAPlayingFilmAndAGuestInFewClicks(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	nd, page, top := nodetest.New(t, 1).Node(0), browser(t), t.TempDir()

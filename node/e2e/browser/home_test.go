@@ -7,10 +7,12 @@ import (
 
 	"malla/httpapi"
 	"malla/node/e2e"
+	"malla/node/nodetest/suite"
 )
 
 // TestHomeInABrowser opens the page with an empty library, sees it fill, and continues a film.
 func TestHomeInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	do(t, page, "be told what to do", click(link("library")), visible("#home-empty"))
 	usable(t, page, "an empty library")

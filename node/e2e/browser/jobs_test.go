@@ -9,11 +9,13 @@ import (
 
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // TestSeveralFilesInABrowser converts a selection, and looks at one of the jobs
 // and its log.
 func TestSeveralFilesInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, _ := signedIn(t)
 	one, two := nodetest.File(t, "one.mp3", e2e.Generated(t, "song.mp3")), nodetest.File(t, "two.mp3", append(e2e.Generated(t, "song.mp3"), 0))
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{one, two}),

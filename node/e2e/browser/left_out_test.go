@@ -9,9 +9,11 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestSharedAlbumNamesItsMissingSongsInABrowser(t *testing.T) {
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	add := func(path, track string) httpapi.Media {
 		return e2e.Put(t, ana, path, e2e.Encode(t, "song.mp3", "-f", "lavfi", "-i", "sine=d=1",

@@ -249,6 +249,7 @@ func withOthers(t *testing.T, page context.Context, ana, ben *httpapi.Client) {
 // TestFolderOnAPhoneInABrowser uploads a folder, goes on with a film, and looks at
 // all that on a phone.
 func TestFolderOnAPhoneInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	folder := filepath.Join(t.TempDir(), "Music")
 	if err := os.MkdirAll(filepath.Join(folder, "Tide", "Blue Hour"), 0o700); err != nil {

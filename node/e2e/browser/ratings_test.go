@@ -11,11 +11,13 @@ import (
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // TestFavouritesInABrowser marks songs, an album and what plays as favourites, looks at
 // them, and hears a song to its end.
 func TestFavouritesInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	for _, song := range [][4]string{{"dusk.wav", "Dusk", "Tide", "Blue Hour"}, {"noon.wav", "Noon", "Tide", "Blue Hour"}, {"red.wav", "Red", "Others", "Colours"}} {
 		e2e.Upload(t, ana, song[0], tune(song[1], song[2], song[3], "1"))

@@ -21,6 +21,7 @@ import (
 // Episodes are a series by their folders. Behind the last of a season the next season goes on,
 // wherever it was begun.
 func TestSeriesInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	film := uprightFilm(t)
 	for _, path := range []string{"TV/Dark/Season 1/S01E01.mp4", "TV/Dark/Season 1/S01E02 - Lies.mp4", "TV/Dark/Season 2/S02E01.mp4", "Heat (1995).mp4", "VID_20260711_183011.mp4"} {
@@ -84,6 +85,7 @@ func skipsIntro(t *testing.T, page context.Context, ana *httpapi.Client) {
 
 // Subtitles that are brought while a film plays are those of that film, and stay beside it.
 func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	film := uprightFilm(t)
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "Heat.mp4", Path: "Films/Heat.mp4", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {

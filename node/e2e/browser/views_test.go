@@ -77,6 +77,7 @@ func speaksSpanish(t *testing.T, page context.Context) {
 // TestLookingAroundInABrowser plays a song and uploads a file while it goes from
 // view to view, and back.
 func TestLookingAroundInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 1)
