@@ -1,11 +1,11 @@
 package mesh_test
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"go.opentelemetry.io/otel"
@@ -19,16 +19,24 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
+// tracerProvider serves every repetition of a test, because tracers stay with the first provider of a process.
+var tracerProvider = sync.OnceValue(func() *trace.TracerProvider {
+	provider := trace.NewTracerProvider()
+	otel.SetTracerProvider(provider)
+	otel.SetTextMapPropagator(propagation.TraceContext{})
+	return provider
+})
+
 // TestRequestIDIsFollowedAcrossNodes finds the id of a request in the log of a node that another one
 // asked for its sake, and in those of the tasks that it began.
 func TestRequestIDIsFollowedAcrossNodes(t *testing.T) {
 	t.Parallel()
+	provider := tracerProvider()
 	simnet.Run(t, func(t *testing.T) {
 		collected := tracetest.NewInMemoryExporter()
-		traces := trace.NewTracerProvider(trace.WithSyncer(collected))
-		t.Cleanup(func() { traces.Shutdown(context.Background()) })
-		otel.SetTracerProvider(traces)
-		otel.SetTextMapPropagator(propagation.TraceContext{})
+		processor := trace.NewSimpleSpanProcessor(collected)
+		provider.RegisterSpanProcessor(processor)
+		t.Cleanup(func() { provider.UnregisterSpanProcessor(processor) })
 		m := nodetest.New(t, 2)
 		m.Node(0).Set(m.Node(0).Admin(), map[string]any{"jobs_keep": 24 * 3600}) // then the nodes have agreed on their version
 		ana := m.Node(0).User("ana")
