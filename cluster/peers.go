@@ -70,7 +70,7 @@ func loadKnownPeers(dir string) (*knownPeers, error) {
 }
 
 // learn records the addresses of a live node. One that has worked is replaced only by another that has.
-// own is this node's address. Loopback is never kept beside another address: any machine announces it
+// own is this node's address. Loopback is kept only as the main address: any machine announces it
 // while its network is down, and [knownPeer.Local] finds the nodes of this one.
 func (k *knownPeers) learn(p peer, own netip.Addr) {
 	saved, known := k.get(p.meta.id)
