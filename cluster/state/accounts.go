@@ -375,7 +375,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 	before := t.writes
 	for _, j := range first(limit, jobs.Each(t.records, "owner", key(numberOf(u.ID))), always[Job]) {
 		if !j.Ended() {
-			t.endJob(j, Canceled, "canceled", at) // its workers stop, and the next call removes it
+			t.endJob(j, Canceled, canceledByUser, at) // its workers stop, and the next call removes it
 			continue
 		}
 		for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {

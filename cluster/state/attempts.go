@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -21,9 +22,14 @@ type FailTask struct {
 
 	// Room is set if the output exceeds the owner's quota: the bytes that were left when the attempt began. Only with Final.
 	Room *int64 `json:"room,omitempty"`
+
+	Code FailureCode `json:"code,omitempty"` // since [PreserveLevel]
 }
 
 func (c FailTask) level() int {
+	if c.Code != "" {
+		return PreserveLevel
+	}
 	if c.WrongPictures || c.Room != nil {
 		return FilmLevel
 	}
@@ -50,7 +56,10 @@ func (c FailTask) apply(t *tx) (string, error) {
 		j = new(*j)
 		j.Avoid = append(slices.Clone(j.Avoid), k.Node)
 	}
-	t.endAttempt(k, j, attemptEnd{cause, c.Reason, c.Log, c.At, c.At.Add(backoff(k.Attempt)), c.Final, false, c.WrongPictures})
+	t.endAttempt(k, j, attemptEnd{
+		cause: cause, code: c.Code, reason: c.Reason, log: c.Log, final: c.Final, wrongPictures: c.WrongPictures,
+		at: c.At, notBefore: c.At.Add(backoff(k.Attempt)),
+	})
 	return string(k.ID), nil
 }
 
@@ -136,6 +145,7 @@ func (k *Task) countForgiven(since time.Time) int {
 // attemptEnd describes how an attempt ended without a result.
 type attemptEnd struct {
 	cause     Cause
+	code      FailureCode // if empty, that of the cause
 	reason    string
 	log       string
 	at        time.Time
@@ -148,17 +158,18 @@ type attemptEnd struct {
 
 // endAttempt queues the task for another attempt, or fails its job.
 func (t *tx) endAttempt(k *Task, j *Job, e attemptEnd) {
+	code := t.storableCode(cmp.Or(e.code, causeCodes[e.cause]))
 	ended := k.with(func(k *Task) {
-		k.Tries = k.appendAttempt(Attempt{k.Attempt, k.Node, e.cause, e.reason, e.log, k.AssignedAt, e.at, e.forgiven, e.wrongPictures})
+		k.Tries = k.appendAttempt(Attempt{k.Attempt, k.Node, e.cause, e.reason, e.log, k.AssignedAt, e.at, e.forgiven, e.wrongPictures, code})
 		k.State, k.Node, k.NotBefore = Waiting, "", e.notBefore
 	})
 	tasks.put(t, ended)
-	if why := ended.exhausted(j.RetriedAt); why != "" {
+	if why := ended.exhausted(j.RetriedAt); why.reason != "" {
 		t.endJob(j, Failed, why, e.at)
 		return
 	}
 	if e.final {
-		t.endJob(j, Failed, e.reason, e.at)
+		t.endJob(j, Failed, failure{code, e.reason}, e.at)
 		return
 	}
 	changed := *j
@@ -193,14 +204,14 @@ func (k *Task) Defeated(node NodeID) bool {
 	return len(failures) > 1 && (k.State != Finished || k.Node != node)
 }
 
-// exhausted returns the reason why the task must not be tried again, or "". Only attempts since the
+// exhausted returns why the task must not be tried again, or a zero failure. Only attempts since the
 // job was last retried count.
-func (k *Task) exhausted(since time.Time) string {
+func (k *Task) exhausted(since time.Time) failure {
 	all, crashed, lost := 0, 0, 0
-	reason := ""
+	var last failure
 	for _, a := range k.Failures(since) {
 		all++
-		reason = a.Reason
+		last = failure{a.Code, a.Reason}
 		switch a.Cause {
 		case Crashed:
 			crashed++
@@ -210,11 +221,11 @@ func (k *Task) exhausted(since time.Time) string {
 	}
 	switch {
 	case crashed >= MaxCrashes:
-		return "the converter crashed on this file more than once, so it is not tried on the other nodes: " + reason
+		return failure{FailedCrashed, "the converter crashed on this file more than once, so it is not tried on the other nodes: " + last.reason}
 	case lost >= MaxLost, k.countForgiven(since) >= MaxForgiven:
-		return "several nodes died while they worked on this file, so it is not tried on the others"
+		return failure{FailedNodeOffline, "several nodes died while they worked on this file, so it is not tried on the others"}
 	case all >= MaxAttempts:
-		return reason
+		return last
 	}
-	return ""
+	return failure{}
 }

@@ -14,7 +14,7 @@ func TestAttemptsWaitLongerAndKeepTheLastLogs(t *testing.T) {
 			st.ok(RetryJob{ID: "j1", Owner: "u1", At: began})
 		}
 		st.ok(FailTask{Task: "j1-1", Attempt: st.beginAttempt("j1-1", began), Reason: "why", Log: "log", At: ended})
-		k, want := st.task("j1-1"), Attempt{i + 1, "n1", Errored, "why", "log", began, ended, false, false}
+		k, want := st.task("j1-1"), Attempt{i + 1, "n1", Errored, "why", "log", began, ended, false, false, FailedOther}
 		if wait := k.NotBefore.Sub(ended); k.Tries[i] != want || wait != seconds*time.Second {
 			t.Errorf("got %+v and a wait of %v, want %+v and %v", k.Tries[i], wait, want, seconds*time.Second)
 		}

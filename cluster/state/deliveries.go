@@ -48,6 +48,8 @@ type EndedJob struct {
 	Metadata   json.RawMessage `json:"metadata,omitempty"`
 
 	NoteDetails []Note `json:"note_details,omitempty"`
+
+	ErrorCode FailureCode `json:"error_code,omitempty"`
 }
 
 // A DeliveryState says whether an event has reached its receiver.
@@ -126,7 +128,7 @@ func (t *tx) emitJobEnded(j *Job) {
 	e := Event{Type: JobFailedEvent, At: j.FinishedAt, Job: &EndedJob{
 		ID: j.ID, State: j.State, Rule: j.Rule, Input: j.Input.Media, InputName: j.Input.Name, Format: j.Format,
 		Output: j.Output, OutputName: j.OutputName, OutputSize: j.OutputSize, Error: j.Error, Notes: j.Notes, Metadata: j.Metadata,
-		NoteDetails: j.NoteDetails,
+		NoteDetails: j.NoteDetails, ErrorCode: j.ErrorCode,
 	}}
 	if j.State == Done {
 		e.Type = JobCompletedEvent

@@ -125,7 +125,7 @@ func (t *tx) countStopped(owner UserID, now time.Time) (n int64) {
 func (t *tx) cancelAbandonedJobs(c AddJob) {
 	for _, j := range t.earlyJobsOf(c.Owner) {
 		if c.Key != "" && j.Key == c.Key && j.Input.Media != c.Media && c.Tasks[len(c.Tasks)-1].Kind != Estimate {
-			t.endJob(j, Canceled, "replaced by a request with another input", c.At)
+			t.endJob(j, Canceled, withdrawn("replaced by a request with another input"), c.At)
 		}
 	}
 }
@@ -139,7 +139,7 @@ const (
 // dropEarlyInput cancels the jobs that still name an upload. The caller saves or drops u.
 func (t *tx) dropEarlyInput(u *Upload, reason string) {
 	for _, j := range t.view().EarlyJobs(u) {
-		t.endJob(j, Canceled, reason, latest(j.CreatedAt, j.StartedAt, u.Resumable.Updated))
+		t.endJob(j, Canceled, withdrawn(reason), latest(j.CreatedAt, j.StartedAt, u.Resumable.Updated))
 	}
 	u.Early = nil
 }

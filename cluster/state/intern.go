@@ -62,6 +62,7 @@ func (j *Job) intern() {
 	intern(&j.State)
 	intern(&j.Assigned)
 	intern(&j.Error)
+	intern(&j.ErrorCode)
 	if j.Input.Content == nil {
 		j.Input.Content = new(Content)
 	}

@@ -37,7 +37,7 @@ func (CancelBatch) level() int { return FilmLevel }
 func (c CancelBatch) apply(t *tx) (string, error) {
 	for _, j := range collect(t.view().BatchJobs(c.Owner, c.Batch)) {
 		if !j.Ended() {
-			t.endJob(j, Canceled, "canceled", c.At)
+			t.endJob(j, Canceled, canceledByUser, c.At)
 		}
 	}
 	return "", nil

@@ -125,6 +125,8 @@ type Job struct {
 	Home       NodeID `json:"home,omitempty"`        // the node that the client talks to; it gets the parts, and joins them
 	KeepsParts bool   `json:"keeps_parts,omitempty"` // until its result is deleted, instead of a second copy of that
 	Kept       bool   `json:"kept,omitempty"`        // Output is an item now: see [KeepTempFile]
+
+	ErrorCode FailureCode `json:"error_code,omitempty"` // of Error
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -406,7 +408,7 @@ func (c CancelJob) apply(t *tx) (string, error) {
 	if j.Ended() {
 		return "", Errorf(Conflict, "the job has ended already")
 	}
-	t.endJob(j, Canceled, "canceled", c.At)
+	t.endJob(j, Canceled, canceledByUser, c.At)
 	return string(j.ID), nil
 }
 
@@ -457,7 +459,8 @@ func (c RetryJob) apply(t *tx) (string, error) {
 		return "", err
 	}
 	j := *old
-	j.State, j.Error, j.RetriedAt, j.Modified = Queued, "", c.At, t.index
+	j.State, j.RetriedAt, j.Modified = Queued, c.At, t.index
+	j.Error, j.ErrorCode = "", ""
 	j.StartedAt, j.FinishedAt, j.Assigned, j.Avoid = time.Time{}, time.Time{}, "", nil
 	if m != nil && j.Input.Content.Blob.Ref.IsProvisional() {
 		j.Input.setBlob(m.Content.Blob)
@@ -505,9 +508,10 @@ func (c SetPriority) apply(t *tx) (string, error) {
 
 // endJob ends a job without output and abandons its unfinished tasks. The outputs of finished tasks
 // are kept for a retry if the job failed, and released if it was canceled.
-func (t *tx) endJob(old *Job, to JobState, reason string, at time.Time) {
+func (t *tx) endJob(old *Job, to JobState, why failure, at time.Time) {
 	j := *old
-	j.State, j.Error, j.FinishedAt, j.Modified = to, reason, at, t.index
+	j.State, j.FinishedAt, j.Modified = to, at, t.index
+	j.Error, j.ErrorCode = why.reason, t.storableCode(why.code)
 	jobs.put(t, &j)
 	for _, task := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
 		switch {

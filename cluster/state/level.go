@@ -12,7 +12,7 @@ import (
 // command, a field or a table: see "Format levels" in the package documentation.
 const Level = 11
 
-// PreserveLevel is the first format level at which conversions have the option preserve.
+// PreserveLevel is the first format level at which conversions have the option preserve, and failures a code.
 const PreserveLevel = 11
 
 // FilmLevel is the first format level at which audio is copied track by track, and nodes check the

@@ -58,7 +58,7 @@ func (t *tx) failIfNoQuota(k *Task, at time.Time) bool {
 	err := t.view().checkOutputQuota(j.Owner, max(1, j.Least), t.view().reservedOutput(j.Owner, Running))
 	if err != nil {
 		t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
-		t.endJob(j, Failed, err.Error(), at)
+		t.endJob(j, Failed, refusedOutput(err), at)
 	}
 	return err != nil
 }
@@ -77,7 +77,7 @@ func (t *tx) failIfOverQuota(j *Job, at time.Time) bool {
 		return false
 	}
 	t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
-	t.endJob(j, Failed, err.Error(), at)
+	t.endJob(j, Failed, refusedOutput(err), at)
 	t.dropParts(j.ID) // keeping them for a retry would exceed the quota
 	return true
 }

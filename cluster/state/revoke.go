@@ -37,24 +37,24 @@ func (v *View) mayIssueTickets(by UserID) bool {
 
 // endJobs cancels the jobs of a user who may no longer run any. Nobody else could cancel them.
 func (t *tx) endJobs(owner UserID, reason string, at time.Time) {
-	t.endJobsIf(Canceled, reason, at, func(j *Job) bool { return j.Owner == owner })
+	t.endJobsIf(Canceled, withdrawn(reason), at, func(j *Job) bool { return j.Owner == owner })
 }
 
 // endUnsharedJobs fails the jobs that lost access to their input when g was removed.
 func (t *tx) endUnsharedJobs(g *Grant, at time.Time) {
-	t.endJobsIf(Failed, errNotShared.Msg, at, func(j *Job) bool {
+	t.endJobsIf(Failed, notShared, at, func(j *Job) bool {
 		return j.Input.Owner == g.Owner && (g.To == "" || g.To == j.Owner) && !t.inputReadable(j, "")
 	})
 }
 
-func (t *tx) endJobsIf(to JobState, reason string, at time.Time, match func(*Job) bool) {
+func (t *tx) endJobsIf(to JobState, why failure, at time.Time, match func(*Job) bool) {
 	if t.view().Level() < RevokeLevel {
 		return
 	}
 	for _, s := range []JobState{Queued, Running} {
 		for _, j := range collect(jobs.Each(t.records, "state", key(string(s)))) {
 			if match(j) {
-				t.endJob(j, to, reason, at)
+				t.endJob(j, to, why, at)
 			}
 		}
 	}

@@ -275,7 +275,7 @@ func (t *tx) releaseRuleFile(f *RuleFile, at time.Time) { t.releaseToTrash(f, 0,
 func (t *tx) releaseToTrash(f *RuleFile, keep time.Duration, at time.Time) {
 	ruleFiles.drop(t, f)
 	if j := jobs.Get(t.records, "id", key(string(f.Job))); j != nil && !j.Ended() {
-		t.endJob(j, Canceled, "its rule no longer needs it", at)
+		t.endJob(j, Canceled, withdrawn("its rule no longer needs it"), at)
 	}
 	if version := t.view().VersionOf(f); version != nil && !t.view().isAdopted(version) && !t.view().mayBeLastCopy(f) {
 		t.removeOne(version, keep, at)

@@ -126,6 +126,8 @@ type Attempt struct {
 
 	Forgiven      bool `json:"forgiven,omitempty"`       // see [MaxForgiven]
 	WrongPictures bool `json:"wrong_pictures,omitempty"` // see [FailTask]
+
+	Code FailureCode `json:"code,omitempty"`
 }
 
 // NewTask describes a task to create.
@@ -342,11 +344,11 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	tasks.put(t, done)
 	j.Measured, j.Verdict = c.Measured, c.Verdict
 	if !t.inputReadable(&j, c.Album) {
-		t.endJob(&j, Failed, errNotShared.Msg, c.At)
+		t.endJob(&j, Failed, notShared, c.At)
 	} else if k.Kind == Estimate {
-		t.endJob(&j, Done, "", c.At)
+		t.endJob(&j, Done, failure{}, c.At)
 	} else if err := t.completeJob(&j, c.Output, c.Media, c.At); err != nil {
-		t.endJob(&j, Failed, err.Error(), c.At)
+		t.endJob(&j, Failed, refusedOutput(err), c.At)
 	}
 	return string(k.ID), nil
 }
@@ -398,7 +400,7 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 		}
 		tasks.put(t, other.with(func(o *Task) {
 			if o.ID == k.ID {
-				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false, false})
+				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false, false, t.storableCode(FailedOther)})
 			}
 			o.State, o.Output = Dropped, nil
 		}))

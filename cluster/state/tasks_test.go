@@ -80,7 +80,7 @@ func TestTasksThatWereDroppedStayDropped(t *testing.T) {
 	redo.New.ID = "a-whole"
 	st.ok(redo)
 	st.wantTaskStates(Dropped, Dropped, Dropped, Dropped, Waiting)
-	want := []Attempt{{1, "n1", Errored, "why", "log", now, later, false, false}}
+	want := []Attempt{{1, "n1", Errored, "why", "log", now, later, false, false, FailedOther}}
 	if got, other := st.task("j1-2").Tries, st.task("j1-1").Tries; !slices.Equal(got, want) || len(other) > 0 {
 		t.Errorf("got attempts %+v and %+v, want %+v and none", got, other, want)
 	}

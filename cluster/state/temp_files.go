@@ -168,7 +168,7 @@ func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
 		switch result, kept := t.view().TempFile(j.Owner, j.Output); {
 		case j.Key != c.Key || j.Recipe == c.Recipe:
 		case !j.Ended():
-			t.endJob(j, Canceled, "replaced by a request with other options", c.At)
+			t.endJob(j, Canceled, withdrawn("replaced by a request with other options"), c.At)
 		case kept:
 			t.dropTempFile(&result)
 		}
@@ -180,7 +180,7 @@ func (t *tx) dropTemporary() {
 	tempFiles.create(t.records)
 	for _, j := range collect(jobs.Each(t.records, "temporary", "")) {
 		if !j.Ended() {
-			t.endJob(j, Canceled, "backups have no temporary files", j.CreatedAt)
+			t.endJob(j, Canceled, withdrawn("backups have no temporary files"), j.CreatedAt)
 		}
 		t.dropParts(j.ID)
 	}

@@ -3,6 +3,8 @@ package api
 import (
 	"encoding/json"
 	"time"
+
+	"malla/cluster/state"
 )
 
 // Values of Job.Status.
@@ -42,6 +44,7 @@ type Job struct {
 	OutputFile     string          `json:"output_file,omitempty"`
 	OutputID       string          `json:"output_id,omitempty"`
 	Error          string          `json:"error,omitempty"`
+	ErrorCode      string          `json:"error_code,omitempty"` // such as disk_full; the manual lists them. Older failures may have none
 	Duration       *float64        `json:"duration_seconds,omitempty"`
 	InputSize      int64           `json:"input_size_bytes"`
 	OutputSize     int64           `json:"output_size_bytes,omitzero"`
@@ -117,6 +120,16 @@ type Expected struct {
 // Ended reports whether the job has completed or failed.
 func (j Job) Ended() bool { return j.Status == Completed || j.Status == Failed }
 
+// LacksSpace reports whether the job has failed because the disk of a node was full.
+func (j Job) LacksSpace() bool { return j.failureCode() == state.FailedDiskFull }
+
+// CanceledByUser reports whether a user has canceled the job, and not the mesh itself.
+func (j Job) CanceledByUser() bool { return j.Canceled && j.failureCode() == state.FailedCanceled }
+
+func (j Job) failureCode() state.FailureCode {
+	return state.FailureCode(j.ErrorCode).OrInferred(j.Error)
+}
+
 // Task is the part of a job that runs on one node.
 type Task struct {
 	ID         string    `json:"task_id"`
@@ -147,8 +160,9 @@ type Task struct {
 // Attempt is an unsuccessful attempt to run a task.
 type Attempt struct {
 	Number int       `json:"number"`
-	Node   string    `json:"node"`  // node name
-	Cause  string    `json:"cause"` // failed, crashed, lost, stalled, moved
+	Node   string    `json:"node"`           // node name
+	Cause  string    `json:"cause"`          // failed, crashed, lost, stalled, moved
+	Code   string    `json:"code,omitempty"` // like error_code of a job
 	Reason string    `json:"reason"`
 	Began  time.Time `json:"began_at,omitzero"`
 	Ended  time.Time `json:"ended_at,omitzero"`

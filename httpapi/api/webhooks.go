@@ -68,6 +68,7 @@ type WebhookData struct {
 	OutputFile   string          `json:"output_file,omitempty"`
 	OutputSize   int64           `json:"output_size_bytes,omitempty"`
 	Error        string          `json:"error,omitempty"`
+	ErrorCode    string          `json:"error_code,omitempty"`
 	Canceled     bool            `json:"canceled,omitempty"`
 	Notes        []string        `json:"notes,omitempty"`
 	NoteDetails  []JobNote       `json:"note_details,omitempty"`

@@ -74,7 +74,7 @@ func (f *transcodeFile) convertDuringUpload(ctx context.Context, file io.ReaderA
 	f.announceLosses(ctx, id, early.InputFile)
 	for {
 		job, err := persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, id, 1) })
-		if job.Canceled && job.Error == "canceled" {
+		if job.CanceledByUser() {
 			fail(jobError(job))
 		}
 		if err != nil || job.Ended() {

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -64,7 +63,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	defer leave() // only when its storage is free again
 	job, err := f.attempt(ctx)
 	failed := func() bool { // so that its segments or another attempt may help
-		return job.Status == api.Failed && !job.Canceled && (f.local == nil || !lacksSpace(job)) && !errors.Is(err, errSourceChanged)
+		return job.Status == api.Failed && !job.Canceled && (f.local == nil || !job.LacksSpace()) && !errors.Is(err, errSourceChanged)
 	}
 	switch {
 	case failed() && f.reused && job.SegmentsDone > 0 && !f.input.Served:
@@ -76,7 +75,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 		f.release(ctx, job)
 		job, err = f.attempt(ctx)
 	}
-	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && (f.window.hasQuota || lacksSpace(job)))
+	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && (f.window.hasQuota || job.LacksSpace()))
 	if crowded {
 		f.release(ctx, job)
 		leave()
@@ -84,7 +83,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 			return job, err
 		}
 		defer f.company.Release(mostFiles)
-		if !f.window.hasQuota || lacksSpace(job) {
+		if !f.window.hasQuota || job.LacksSpace() {
 			f.awaitSpace(ctx)
 		}
 		job, err = f.attempt(ctx)
@@ -104,9 +103,6 @@ func (f *transcodeFile) restoreInput(ctx context.Context) bool {
 	again, err := f.upload(ctx, false)
 	return err == nil && f.session.DeleteTempFile(ctx, again.ID) == nil
 }
-
-// lacksSpace reports whether a job failed because the disk of a node was full.
-func lacksSpace(job api.Job) bool { return strings.Contains(job.Error, "free space") }
 
 // awaitSpace waits until the nodes have removed the data of the files that were deleted.
 func (f *transcodeFile) awaitSpace(ctx context.Context) {
@@ -169,7 +165,7 @@ func (f *transcodeFile) finish(ctx context.Context, id string) (job api.Job, err
 	switch {
 	case err != nil:
 		return job, err
-	case f.local != nil && lacksSpace(job):
+	case f.local != nil && job.LacksSpace():
 		return job, &saveError{fmt.Errorf("cannot write %s: %w", f.to, diskFullError(job.Error))}
 	case job.Status != api.Completed:
 		return job, jobError(job)

@@ -12,7 +12,7 @@ import (
 
 func TestMaskedJobHidesNamesAndContent(t *testing.T) {
 	got := (&Server{Extension: path.Ext}).Masked(api.Job{
-		Owner: "ana.maria", InputFile: "a.wav", OutputFile: "a.mp3", OutputID: "m1", Error: "a.wav is damaged", Progress: 50,
+		Owner: "ana.maria", InputFile: "a.wav", OutputFile: "a.mp3", OutputID: "m1", Error: "a.wav is damaged", ErrorCode: "damaged", Progress: 50,
 		Tasks: []api.Task{{}}, Notes: []string{"note"}, Whole: "short", Redone: "gap", Reused: true,
 	})
 	want := api.Job{Owner: "•••", InputFile: "•••.wav", OutputFile: "•••.mp3", Error: "the conversion failed", Progress: 50}

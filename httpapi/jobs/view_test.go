@@ -54,7 +54,7 @@ func TestJobOnTheWire(t *testing.T) {
 	r.Do(apitest.Request{Method: "DELETE", Path: "/jobs/" + other, As: "bob"}).Want(404)
 	r.Do(apitest.Request{Method: "DELETE", Path: "/jobs/" + other, As: "ana"}).Want(200)
 	canceled := keys()
-	if canceled["status"] != "failed" || canceled["canceled"] != true || canceled["error"] == "" {
+	if canceled["status"] != "failed" || canceled["canceled"] != true || canceled["error"] == "" || canceled["error_code"] != "canceled" {
 		t.Errorf("canceled: %v, want canceled[\"status\"] \"failed\" and canceled[\"canceled\"] %v and canceled[\"error\"] not empty", canceled, true)
 	}
 	if failed := r.Do(apitest.Request{Method: "GET", Path: "/jobs?status=failed&limit=1", As: "ana"}); !strings.Contains(string(failed.Body), other) {

@@ -29,7 +29,8 @@ func messageOf(v *state.View, owner state.User, e *state.Event) (message api.Web
 		message.Data = api.WebhookData{
 			JobID: string(j.ID), RuleID: string(j.Rule), InputID: string(j.Input), InputFile: j.InputName, OutputFormat: j.Format,
 			OutputID: string(j.Output), OutputFile: j.OutputName, OutputSize: j.OutputSize,
-			Error: j.Error, Canceled: j.State == state.Canceled, Notes: j.Notes, Metadata: j.Metadata,
+			Error: j.Error, ErrorCode: string(j.ErrorCode.OrInferred(j.Error)),
+			Canceled: j.State == state.Canceled, Notes: j.Notes, Metadata: j.Metadata,
 		}
 		for _, n := range j.DetailedNotes() {
 			message.Data.NoteDetails = append(message.Data.NoteDetails, api.JobNote(n))

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/ffmpeg"
 )
 
 // errStoreOutput marks the errors of storing an output.
@@ -18,6 +20,52 @@ var errStoreOutput = errors.New("store output")
 // lacksBytes reports whether err means that stored data could not be read or written.
 func lacksBytes(err error) bool {
 	return errors.Is(err, blobs.ErrNotFound) || errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, blobs.ErrCorrupt)
+}
+
+// ffmpegCodes has the failure codes of FFmpeg's errors.
+var ffmpegCodes = map[ffmpeg.Kind]state.FailureCode{
+	ffmpeg.DiskFull:      state.FailedDiskFull,
+	ffmpeg.Damaged:       state.FailedDamaged,
+	ffmpeg.Short:         state.FailedDamaged,
+	ffmpeg.NotMedia:      state.FailedUnsupported,
+	ffmpeg.Refused:       state.FailedUnsupported,
+	ffmpeg.Unfit:         state.FailedUnsupported,
+	ffmpeg.TooLarge:      state.FailedUnsupported,
+	ffmpeg.BadOutput:     state.FailedBadOutput,
+	ffmpeg.Mismatch:      state.FailedBadOutput,
+	ffmpeg.WrongPictures: state.FailedBadOutput,
+	ffmpeg.Stalled:       state.FailedStalled,
+	ffmpeg.TimeLimit:     state.FailedStalled,
+	ffmpeg.NoEncoder:     state.FailedNodeProblem,
+	ffmpeg.NoDecoder:     state.FailedNodeProblem,
+	ffmpeg.Busy:          state.FailedNodeProblem,
+}
+
+// failureCode returns the code for the error of an attempt, which has passed [blobs.DiskError].
+func failureCode(err error) state.FailureCode {
+	told, fromFFmpeg := errors.AsType[*ffmpeg.Error](err)
+	_, lacksParts := errors.AsType[*partsError](err)
+	unfitNode := errors.Is(err, errNoFFmpeg) || errors.Is(err, errTooOld) || errors.Is(err, blobs.ErrBroken)
+
+	switch {
+	case errors.Is(err, blobs.ErrFull):
+		return state.FailedDiskFull
+	case fromFFmpeg && told.Crash():
+		return cmp.Or(ffmpegCodes[told.Kind], state.FailedCrashed)
+	case fromFFmpeg:
+		return cmp.Or(ffmpegCodes[told.Kind], state.FailedOther)
+	case errors.Is(err, errInputChanged):
+		return state.FailedInputChanged
+	case errors.Is(err, state.ErrFull):
+		return state.FailedQuota
+	case lacksBytes(err) && (lacksParts || errors.Is(err, errStoreOutput)):
+		return state.FailedNodeOffline
+	case lacksBytes(err):
+		return state.FailedInputMissing
+	case unfitNode, errors.Is(err, fs.ErrPermission):
+		return state.FailedNodeProblem
+	}
+	return state.FailedOther
 }
 
 // whyNoBytes explains such an error to users, without paths.

@@ -173,6 +173,9 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 			c.Reason = "malla may not write to the destination or to your cache directory: check the permissions"
 		}
 	}
+	if w.cfg.State.View().Level() >= state.PreserveLevel {
+		c.Code = failureCode(err)
+	}
 	if err := w.report(ctx, c); err != nil {
 		w.log.InfoContext(ctx, "task's failure report was not accepted", "task", a.task, "attempt", a.number, "err", err)
 	}
