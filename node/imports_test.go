@@ -5,8 +5,10 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,43 +19,45 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node/arriving":         {"blobs", "cluster/state"},
-	"node/localfiles":       {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/arriving", "node/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem"},
-	"node/cli":              {"node", "node/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
-	"node/library/sidecar":  {"node/media"},                                                                                                           // for texts in old encodings
+	"node/input":            {"node/input/sparse", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
+	"node/probe":            {"node/input", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
+	"node/input/arriving":   {"blobs", "cluster/state"},
+	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
+	"node":                  {"node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem"},
+	"node/cli":              {"node", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
+	"node/library/sidecar":  {"node/media"},                                                                                                                 // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/pipeline":         {"cluster/state"},
 	"node/library/naming":   {},
-	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                                                                                 // blobs only for Ref
-	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                                                                                           // media for which subtitles are text; what a user may do, for all protocols: nothing of them
-	"node/filefilter":       {"node/library/classify"},                                                                                                                                                                                                                         // what of a folder belongs into a library, for commands and nodes
-	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                                                                                 // it serves the bytes itself: televisions do not come to httpapi
-	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                                          // the first of the ways to it
-	"node/ingest":           {"node/arriving", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
+	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                                                                             // blobs only for Ref
+	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                                                                                       // media for which subtitles are text; what a user may do, for all protocols: nothing of them
+	"node/filefilter":       {"node/library/classify"},                                                                                                                                                                                                                     // what of a folder belongs into a library, for commands and nodes
+	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                                                                             // it serves the bytes itself: televisions do not come to httpapi
+	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                                      // the first of the ways to it
+	"node/ingest":           {"node/input", "node/probe", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
-	"node/rules": {"cluster/state", "node/library", "node/convert", "node/pipeline",
-		"node/convert/note", "node/convert/plan", "node/convert/proof", "node/convert/spec", "node/ingest", "node/media"}, // to judge replacements
-	"node/webhooks":    {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
-	"httpapi/webhooks": withRoutes("node/webhooks"),                       // for which addresses are allowed
-	"node/uploads":     {"blobs", "blobs/upload", "cluster/state"},
-	"node/cuesheet":    {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
-	"node/folders":     {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
-	"node/joining":     {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
-	"cluster/joincode": {},
-	"node/lockout":     {"httpapi/auth"},
-	"node/offline":     {"cluster/state", "blobs", "blobs/files"},
-	"node/writeback":   {"cluster/state"},
-	"node/metadata":    {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/previews":    {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline", "node/convert/plan", "node/ffmpeg/tonemap"}, // library for whose picture a file beside them is
-	"node/intros":      {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/mpegts":      {},             // a form of files
-	"node/ssdp":        {},             // a way to be found in a network
-	"node/sparse":      {"node/media"}, // only for Span
-	"node/certs":       {"cluster/state"},
-	"node/ffmpeg":      {"node/media", "cluster/cgroup", "node/sandbox"},
-	"node/media":       {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":    {"node", "httpapi", "httpapi/auth", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/mediacache", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline",
+		"node/convert/note", "node/convert/plan", "node/convert/proof", "node/convert/spec", "node/media"}, // to judge replacements
+	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
+	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
+	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
+	"node/cuesheet":     {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
+	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
+	"node/joining":      {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
+	"cluster/joincode":  {},
+	"node/lockout":      {"httpapi/auth"},
+	"node/offline":      {"cluster/state", "blobs", "blobs/files"},
+	"node/writeback":    {"cluster/state"},
+	"node/metadata":     {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
+	"node/previews":     {"node/input", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline", "node/convert/plan", "node/ffmpeg/tonemap"}, // library for whose picture a file beside them is
+	"node/intros":       {"node/input", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
+	"node/mpegts":       {},             // a form of files
+	"node/ssdp":         {},             // a way to be found in a network
+	"node/input/sparse": {"node/media"}, // only for Span
+	"node/certs":        {"cluster/state"},
+	"node/ffmpeg":       {"node/media", "cluster/cgroup", "node/sandbox"},
+	"node/media":        {}, // what is in a file, for whoever has its bytes
+	"node/nodetest":     {"node", "httpapi", "httpapi/auth", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/mediacache", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",
@@ -126,24 +130,24 @@ var mayImport = map[string][]string{
 	"node/convert/proof":  {"node/ffmpeg", "node/media"},
 	"node/convert/encode": {"node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/worker": {"node/rules", "node/convert/proof", // for the verdict on a replacement
+	"node/convert/worker": {"node/input", "node/convert/proof", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
-		"node/ffmpeg", "node/media", "node/sparse", "node/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
-	"node/convert": {"httpapi/api", // for the form of a dry run
+		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
+	"node/convert": {"node/input", "node/probe", "httpapi/api", // for the form of a dry run
 		"node/library/sidecar", // for subtitle files
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
-		"node/ingest", "blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
+		"blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/stream": {"node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse",
+	"node/stream": {"node/input", "node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts",
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
 
 	// Convert-only nodes, and the side of their hosts. A helper needs state only for IDs and levels.
 	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "cluster/state", "cluster/transport"},
-	"node/helper": {"node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media", "node/sparse",
+	"node/helper": {"node/input", "node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
-	"node/helper/host": {"node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media", "node/sparse",
+	"node/helper/host": {"node/input", "node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
 		"httpapi/auth", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
 	// These are for tests.
 	"node/media/mediatest":                {"node/media"},
@@ -318,4 +322,74 @@ func refuse(from, target string) string {
 		return "that arrow is not in the map of node/imports_test.go"
 	}
 	return ""
+}
+
+// Folders directly below node have no cycles, whichever of their packages import each other.
+func TestImportsOfFoldersHaveNoCycles(t *testing.T) {
+	top := func(folder string) string { return strings.Join(strings.SplitN(folder+"/", "/", 3)[:2], "/") }
+	arrows := map[string][]string{}
+	for from, targets := range mayImport {
+		forTests := strings.HasSuffix(from, "test") || isTool(from) || top(from) == "node/nodetest"
+		for _, to := range targets {
+			if strings.HasPrefix(to, "node/") && top(to) != top(from) && !forTests {
+				arrows[top(from)] = append(arrows[top(from)], top(to))
+			}
+		}
+	}
+	var follow func(way []string)
+	follow = func(way []string) {
+		for _, next := range arrows[way[len(way)-1]] {
+			if next == way[0] {
+				t.Fatalf("got the cycle %v, want none", append(way, next))
+			}
+			if !slices.Contains(way, next) {
+				follow(append(slices.Clip(way), next))
+			}
+		}
+	}
+	for folder := range arrows {
+		follow([]string{folder})
+	}
+}
+
+// Only node/input links stored or served bytes, or makes files with holes.
+func TestImportsLeaveLinksAndHolesToInput(t *testing.T) {
+	for from, targets := range mayImport {
+		if from != "node/input" && slices.Contains(targets, "node/input/sparse") {
+			t.Errorf("%s may import node/input/sparse, want only node/input to", from)
+		}
+	}
+	links := regexp.MustCompile(`\.Link(Served|Chunk)\(`)
+	err := filepath.WalkDir(".", func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
+			return err
+		}
+		text, err := os.ReadFile(file)
+		if links.Match(text) && filepath.Dir(file) != "input" {
+			t.Errorf("%s links bytes itself, want it to use node/input", file)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestDesignListsEveryFileAndFolder(t *testing.T) {
+	design, err := os.ReadFile("DESIGN.md")
+	entries, unread := os.ReadDir(".")
+	if err != nil || unread != nil {
+		t.Fatal(err, unread)
+	}
+	for _, e := range entries {
+		name := e.Name()
+		if e.IsDir() {
+			name += "/"
+		} else if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		if !strings.Contains(string(design), "`"+name+"`") {
+			t.Errorf("DESIGN.md does not list %s", name)
+		}
+	}
 }

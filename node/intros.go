@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"malla/blobs"
-	"malla/node/ingest"
 	"malla/node/intros"
+	"malla/node/probe"
 )
 
 // detectIntros searches episodes for intros, if this node's FFmpeg can make fingerprints.
@@ -17,7 +17,7 @@ func (n *Node) detectIntros(ctx context.Context) error {
 	}
 	return n.whenReady(ctx, intros.New(intros.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, FFmpeg: n.ffmpeg, Makers: n.peers.fingerprintMakers,
-		Recall: ingest.InfoOf, Used: n.api.LastUsed, Scratch: filepath.Join(n.cfg.Data, "scratch", "intros"), Logger: n.log,
+		Recall: probe.InfoOf, Used: n.api.LastUsed, Scratch: filepath.Join(n.cfg.Data, "scratch", "intros"), Logger: n.log,
 	}).Run)
 }
 

@@ -40,7 +40,6 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/dlna"
-	"malla/node/arriving"
 	"malla/node/convert"
 	"malla/node/convert/encode"
 	"malla/node/convert/worker"
@@ -51,13 +50,16 @@ import (
 	"malla/node/helper/host"
 	"malla/node/helper/wire"
 	"malla/node/ingest"
+	"malla/node/input/arriving"
+	"malla/node/input/localfiles"
 	"malla/node/joining"
-	"malla/node/localfiles"
 	"malla/node/lockout"
 	"malla/node/metadata"
 	"malla/node/offline"
 	"malla/node/organizer"
 	"malla/node/previews"
+	"malla/node/probe"
+	"malla/node/rules"
 	"malla/node/stream"
 	"malla/node/writeback"
 	"malla/web"
@@ -98,6 +100,7 @@ type Node struct {
 	pinned      pinnedBlobs
 	peers       *peers
 	ffmpeg      *ffmpeg.Runner // nil without FFmpeg
+	prober      *probe.Prober
 	importer    *ingest.Importer
 	planner     *convert.Planner
 	arrivals    ingest.Arrivals
@@ -380,18 +383,15 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 // serves files, and leaves the rest to other nodes.
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
-	lib := ingest.Config{
-		State:    n.state,
-		Proposer: n.queue,
-		Blobs:    n.replica,
-		Intake:   n.uploads,
-		Copier:   n.replica,
-		Scratch:  filepath.Join(scratch, "probes"),
-		Now:      n.cluster.Now,
-		Logger:   n.log,
+	uploads := arriving.Uploads{State: n.state, Blobs: n.replica}
+	probes := probe.Config{
+		State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Arriving: uploads,
+		Scratch: filepath.Join(scratch, "probes"), Logger: n.log,
 	}
-	lib.Node, lib.Arrivals, lib.Alive = n.id, &n.arrivals, n.peers.alive
-	lib.Arriving = arriving.Uploads{State: n.state, Blobs: n.replica}
+	lib := ingest.Config{
+		Node: n.id, State: n.state, Proposer: n.queue, Blobs: n.replica, Copier: n.replica, Arrivals: &n.arrivals, Alive: n.peers.alive,
+		Scratch: filepath.Join(scratch, "tagged"), Now: n.cluster.Now, Logger: n.log,
+	}
 	err := n.openFFmpeg(n.replica.Reserve)
 	if err != nil {
 		return err
@@ -400,19 +400,23 @@ func (n *Node) openWork() error {
 	runner := n.ffmpeg
 	if runner != nil {
 		encoder = encode.New(runner)
-		lib.FFmpeg, lib.Convert = runner, encoder.Convert
+		probes.FFmpeg, lib.Convert = runner, encoder.Convert
 	}
+	if n.prober, err = probe.New(probes); err != nil {
+		return err
+	}
+	lib.Probe = n.prober
 	if n.importer, err = ingest.New(lib); err != nil {
 		return err
 	}
 	n.planner = convert.New(convert.Config{
-		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder, Fits: n.resultFits,
+		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.prober, Encoder: encoder, Fits: n.resultFits,
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
 		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
 	})
 	work := worker.Config{
-		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: lib.Arriving,
-		Describe: ingest.Describe, Recall: ingest.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
+		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: uploads, Judge: rules.Judge{},
+		Describe: probe.Describe, Recall: probe.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
 		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
 		Workers: n.peers.workers, Memory: n.memory, Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
 	}
@@ -430,8 +434,8 @@ func (n *Node) openWork() error {
 			Intake:   n.uploads,
 			FFmpeg:   previews.NewDecoder(runner),
 			Makers:   n.peers.previewMakers,
-			Recall:   ingest.InfoOf,
-			Index:    n.importer.Index,
+			Recall:   probe.InfoOf,
+			Index:    n.prober.Index,
 			Rest:     n.cfg.Timing.LooksRest,
 			Used:     func() time.Time { return n.api.LastUsed() },
 			Scratch:  filepath.Join(scratch, "looks"),
@@ -514,11 +518,11 @@ func (n *Node) openAPI() error {
 		Health:         n.health,
 		Seated:         n.cluster.VoterReady,
 		Backup:         n.backup,
-		Imports:        n.importer.CanImport,
+		Imports:        n.prober.CanProbe,
 		Passwords:      n.cfg.Passwords,
 		Room:           n.freeSpace,
 		OwnRoom:        n.ownFreeSpace,
-		BeginEarly:     n.importer.BeginEarly,
+		BeginEarly:     n.prober.BeginEarly,
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,
 		TooFew:         n.replica.Uncopied,
@@ -584,10 +588,10 @@ func (n *Node) openAPI() error {
 		Extensions: known.Extensions,
 		Every:      n.cfg.Timing.LookEvery,
 		Now:        n.cluster.Now,
-		Ready:      func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) },
+		Ready:      func() error { return cmp.Or(n.prober.CanProbe(), n.Ready()) },
 		Logger:     n.log,
 		Watch:      n.cfg.Watch,
-		Index:      n.importer.IndexListed,
+		Index:      n.prober.IndexListed,
 		Playing:    func() bool { return n.streams.InProgress() > 0 || time.Since(n.files.LastRead()) < playingFor },
 	})
 	n.files.Changed = n.folders.Changed

@@ -6,7 +6,7 @@ import (
 	"malla/cluster/cgroup"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
-	"malla/node/ingest"
+	"malla/node/probe"
 	"malla/node/stream"
 )
 
@@ -21,9 +21,9 @@ func (n *Node) openStreams(runner *ffmpeg.Runner, scratch string) error {
 		Blobs:    n.replica,
 		Intake:   n.uploads,
 		FFmpeg:   runner,
-		Recall:   ingest.InfoOf,
-		Index:    n.importer.Index,
-		Reprobe:  n.importer.Reprobe,
+		Recall:   probe.InfoOf,
+		Index:    n.prober.Index,
+		Reprobe:  n.prober.Reprobe,
 		Makers:   n.peers.streamMakers,
 		Encoders: n.peers.makerEncoders,
 		Peers:    n.peers,
@@ -56,5 +56,5 @@ func (n *Node) diskFree() int64 {
 // codecs returns the codecs of an item in the form used to ask a browser whether it can play them.
 func codecs(c state.Content) string {
 	c.Tags = "" // tags take longer to decode than everything else
-	return ingest.InfoOf(c).Codecs()
+	return probe.InfoOf(c).Codecs()
 }

@@ -21,6 +21,7 @@ import (
 	"malla/blobs/blobstest"
 	"malla/blobs/disk"
 	"malla/blobs/replica"
+	"malla/node/input"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/ramdir"
 	"malla/node/nodetest/simnet"
@@ -417,7 +418,7 @@ func TestWriteToAndFill(t *testing.T) {
 				}
 				b.Close()
 				dst := filepath.Join(t.TempDir(), "input")
-				if err := nd.Fill(t.Context(), ref, dst); err != nil {
+				if err := input.Stored(nd, blobs.Blob{Ref: ref, Size: int64(size)}).Place(t.Context(), dst); err != nil {
 					t.Fatal(err)
 				}
 				if got, err := os.ReadFile(dst); err != nil || !bytes.Equal(got, data) {
@@ -426,7 +427,7 @@ func TestWriteToAndFill(t *testing.T) {
 			}
 		}
 		dst := filepath.Join(t.TempDir(), "input")
-		if err := m.nodes[0].Fill(t.Context(), blobs.RefOf([]byte("nothing")), dst); !errors.Is(err, blobs.ErrNotFound) {
+		if err := input.Stored(m.nodes[0], blobs.Blob{Ref: blobs.RefOf([]byte("nothing")), Size: 1}).Place(t.Context(), dst); !errors.Is(err, blobs.ErrNotFound) {
 			t.Errorf("fill with nothing = %v, want %v", err, blobs.ErrNotFound)
 		}
 		if _, err := os.Stat(dst); !errors.Is(err, os.ErrNotExist) {
@@ -459,9 +460,14 @@ func TestFilesOfChunksAreNotCopied(t *testing.T) {
 			"somewhere else":  {m.outsider(refs), 3, 3}, // the cache has them then
 		} {
 			dst := filepath.Join(ramdir.New(t), "input") // on the nodes' file system, for hard links
-			paths, err := c.at.FillFiles(t.Context(), ref, dst, c.most)
-			if err != nil || len(paths) != c.files || paths[0] != dst {
-				t.Fatalf("%s: files %q, %v, want length %v and paths[0] %q", name, paths, err, c.files, dst)
+			f, err := input.Stored(c.at, blobs.Blob{Ref: ref, Size: int64(len(data))}).Open(t.Context(), dst, input.Want{Spans: input.All(), Files: c.most})
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			defer f.Close()
+			paths := f.Paths
+			if len(paths) != c.files || paths[0] != dst {
+				t.Fatalf("%s: files %q, want length %v and paths[0] %q", name, paths, c.files, dst)
 			}
 			var got []byte
 			for _, path := range paths {

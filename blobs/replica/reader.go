@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"sync"
 
 	"malla/blobs"
 )
@@ -345,33 +343,6 @@ func (b *reader) dropPrefetched(n int) {
 	b.prefetched = b.prefetched[n:]
 }
 
-// Fill writes the blob to a new file at dst. Where possible dst is a link instead of a copy, so the
-// caller must not write to it. After an error there is no file.
-func (r *Replica) Fill(ctx context.Context, ref blobs.Ref, dst string) error {
-	_, err := r.FillFiles(ctx, ref, dst, 1)
-	return err
-}
-
-// FillFiles is like [Replica.Fill], but may produce several files whose concatenation is the blob.
-// If the blob has no more than most chunks, the files are hard links to them where possible, so
-// nothing is copied. The first file is dst, and the names of the others start with dst.
-func (r *Replica) FillFiles(ctx context.Context, ref blobs.Ref, dst string, most int) (paths []string, err error) {
-	if r.LinkServed(ref, dst) {
-		return []string{dst}, nil
-	}
-	b, err := r.Open(ctx, ref)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, b.Close()) }()
-	if b, ok := b.(*reader); ok && 0 < len(b.manifest.Chunks) && len(b.manifest.Chunks) <= most {
-		if paths, err := r.link(b.ctx, b.manifest.Chunks, dst); err == nil {
-			return paths, nil
-		}
-	}
-	return []string{dst}, writeFile(dst, ref, b)
-}
-
 // LinkServed creates dst as a link to the blob, if that is an unchanged file in a served folder on this node.
 // The caller must not write to it.
 func (r *Replica) LinkServed(ref blobs.Ref, dst string) bool {
@@ -379,47 +350,10 @@ func (r *Replica) LinkServed(ref blobs.Ref, dst string) bool {
 	return ok && files.LinkBlob(ref, dst) == nil
 }
 
-// link creates hard links to all of the chunks, or to none.
-func (r *Replica) link(ctx context.Context, chunks []blobs.Ref, dst string) ([]string, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	paths, errs := make([]string, len(chunks)), make([]error, len(chunks))
-	slots := make(chan struct{}, maxPrefetch) // they may come from several holders at once
-	var all sync.WaitGroup
-	for i, chunk := range chunks {
-		paths[i] = dst
-		if i > 0 {
-			paths[i] = fmt.Sprintf("%s.%d", dst, i)
-		}
-		slots <- struct{}{}
-		all.Go(func() {
-			defer func() { <-slots }()
-			if errs[i] = r.linkChunk(ctx, chunk, paths[i]); errs[i] != nil {
-				cancel()
-			}
-		})
-	}
-	all.Wait()
-	err := errors.Join(errs...)
-	if err == nil {
-		return paths, nil
-	}
-	for i, path := range paths {
-		if errs[i] == nil {
-			err = errors.Join(err, os.Remove(path))
-		}
-	}
-	return nil, err
-}
-
-// LinkChunk creates dst as a hard link to a chunk of a blob. The caller must not write to it.
-func (r *Replica) LinkChunk(ctx context.Context, blob, chunk blobs.Ref, dst string) error {
-	return r.linkChunk(r.withOrigins(ctx, blob), chunk, dst)
-}
-
-// linkChunk creates a hard link to a chunk. A chunk that this node does not hold is fetched into
-// the cache first, which avoids having two temporary copies.
-func (r *Replica) linkChunk(ctx context.Context, ref blobs.Ref, dst string) error {
+// LinkChunk creates dst as a hard link to a chunk of a blob. The caller must not write to it. A chunk that this
+// node does not hold is fetched into the cache first, which avoids having two temporary copies.
+func (r *Replica) LinkChunk(ctx context.Context, blob, ref blobs.Ref, dst string) error {
+	ctx = r.withOrigins(ctx, blob)
 	err := r.cfg.Local.Link(ctx, ref, dst)
 	cache, ok := r.cfg.Cache.(interface {
 		Link(ctx context.Context, ref blobs.Ref, dst string) error
@@ -436,18 +370,4 @@ func (r *Replica) linkChunk(ctx context.Context, ref blobs.Ref, dst string) erro
 		return nil
 	}
 	return cache.Link(ctx, ref, dst)
-}
-
-// writeFile copies b to a new file. After an error there is no file.
-func writeFile(dst string, ref blobs.Ref, b io.Reader) error {
-	f, err := os.OpenFile(dst, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(f, b)
-	if err = errors.Join(err, f.Close()); err != nil {
-		os.Remove(dst)
-		return fmt.Errorf("fill a file with %s: %w", ref.Short(), err)
-	}
-	return nil
 }

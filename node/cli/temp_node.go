@@ -16,7 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/cli"
 	"malla/node"
-	"malla/node/localfiles"
+	"malla/node/input/localfiles"
 )
 
 // StartTempNode starts a node in this process that only this machine can reach. Its data is in the

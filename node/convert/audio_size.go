@@ -4,7 +4,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
-	"malla/node/ingest"
+	"malla/node/probe"
 )
 
 // GuessAudioBytes returns the likely size of the audio in a job's output, or 0.
@@ -13,5 +13,5 @@ func GuessAudioBytes(j *state.Job) int64 {
 	if err != nil {
 		return 0
 	}
-	return plan.New(request, ingest.InfoOf(*j.Input.Content)).GuessAudioBytes()
+	return plan.New(request, probe.InfoOf(*j.Input.Content)).GuessAudioBytes()
 }

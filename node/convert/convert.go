@@ -22,16 +22,16 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
-	"malla/node/ingest"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // Config configures a [Planner].
 type Config struct {
 	Node     state.NodeID
-	State    ingest.States
-	Proposer ingest.Proposer
-	Inputs   *ingest.Importer
+	State    probe.States
+	Proposer probe.Proposer
+	Inputs   *probe.Prober
 	Encoder  *encode.Encoder // nil if this node has no FFmpeg
 
 	Encoders func() []uint64 // encoder bit set of each converting node, 0 if it reports none; nil if unknown
@@ -150,7 +150,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	*item = item.AsInput(ask.Temporary || rule.Replace)
 	d, err := newDraft(*item, ask)
 	if err != nil {
-		return nil, ingest.UserError(err)
+		return nil, UserError(err)
 	}
 	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))

@@ -15,6 +15,7 @@ import (
 	"malla/node/ingest"
 	"malla/node/ingest/ingesttest"
 	"malla/node/nodetest/suite"
+	"malla/node/probe"
 )
 
 // A rig is a planner and its importer, with real FFmpeg.
@@ -26,11 +27,20 @@ type rig struct {
 func newRig(t *testing.T) *rig {
 	t.Helper()
 	m, ff, log := ingesttest.New(t), ffmpegtest.Runner(t), slog.New(slog.DiscardHandler)
-	inputs, err := ingest.New(ingest.Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: ff, Now: time.Now, Scratch: t.TempDir(), Logger: log})
+	inputs, err := probe.New(probe.Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: ff, Scratch: t.TempDir(), Logger: log})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return &rig{New(Config{State: m, Proposer: m, Inputs: inputs, Encoder: encode.New(ff), Now: time.Now, Logger: log}), m}
+}
+
+func (r *rig) importer(t *testing.T) *ingest.Importer {
+	t.Helper()
+	l, err := ingest.New(ingest.Config{State: r.Mesh, Proposer: r.Mesh, Probe: r.cfg.Inputs, Now: time.Now, Scratch: t.TempDir(), Logger: r.cfg.Logger})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l
 }
 
 // kinds are those of the job's tasks in their order.
@@ -51,11 +61,11 @@ func (r *rig) kinds(id state.JobID) string {
 func TestConvertQueuesTasksOrSaysWhyNot(t *testing.T) {
 	suite.Slow(t)
 	r := newRig(t)
-	film, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "film.mp4", r.Blob(ingesttest.Film(t, "film.mp4")), false)
+	film, _, err := r.importer(t).Import(t.Context(), "u1", "film.mp4", r.Blob(ingesttest.Film(t, "film.mp4")), false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	silent, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "silent.mp4", r.Blob(ingesttest.Film(t, "silent.mp4", "-an", "-t", "4")), false)
+	silent, _, err := r.importer(t).Import(t.Context(), "u1", "silent.mp4", r.Blob(ingesttest.Film(t, "silent.mp4", "-an", "-t", "4")), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +122,7 @@ func TestConvertQueuesTasksOrSaysWhyNot(t *testing.T) {
 func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 	suite.Slow(t)
 	r := newRig(t)
-	film, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "film.mkv", r.Blob(ingesttest.Film(t, "film.mkv")), false)
+	film, _, err := r.importer(t).Import(t.Context(), "u1", "film.mkv", r.Blob(ingesttest.Film(t, "film.mkv")), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +134,7 @@ func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 	if kinds := r.kinds(job.ID); kinds != "convert" || job.Whole == "" {
 		t.Errorf("tasks without room for a look at the film: %s, %q, want kinds \"convert\" and job.Whole not empty", kinds, job.Whole)
 	}
-	if _, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "recording.mkv",
+	if _, _, err := r.importer(t).Import(t.Context(), "u1", "recording.mkv",
 		r.Blob(ingesttest.Film(t, "recording.mkv", "-t", "4", "-live", "1")), false); !errors.Is(err, blobs.ErrFull) {
 		t.Errorf("an upload that must be read whole: %v, want %v", err, blobs.ErrFull)
 	}
@@ -139,7 +149,7 @@ func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 
 func TestConvertOnALaggingNodeMayHaveAddedItsJob(t *testing.T) {
 	r := newRig(t)
-	item, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "song.wav", r.Blob(ingesttest.Song(t, "song.wav")), false)
+	item, _, err := r.importer(t).Import(t.Context(), "u1", "song.wav", r.Blob(ingesttest.Song(t, "song.wav")), false)
 	if err != nil {
 		t.Fatal(err)
 	}

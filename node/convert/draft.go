@@ -10,8 +10,8 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
-	"malla/node/ingest"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // A draft is a validated conversion request and the tasks planned for it.
@@ -45,7 +45,7 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, d := ingest.InfoOf(item.Content), &draft{estimate: ask.Estimate}
+	info, d := probe.InfoOf(item.Content), &draft{estimate: ask.Estimate}
 	if d.subtitles, err = readSubtitleFiles(item, info, request.Format, ask.Subtitles); err != nil {
 		return nil, err
 	}

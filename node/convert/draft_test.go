@@ -6,8 +6,8 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/convert/note"
-	"malla/node/ingest"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // maxEntry is what the log takes as one entry (cluster.Propose), in bytes.
@@ -31,7 +31,7 @@ func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 		info.Streams = append(info.Streams, media.Stream{Index: i, Type: "subtitle", Codec: "hdmv_pgs_subtitle",
 			Language: "x" + languages[i%26:i%26+1] + languages[i/26:i/26+1]})
 	}
-	item := state.Media{Content: ingest.Describe(blobs.Blob{Size: x.Size}, info)}
+	item := state.Media{Content: probe.Describe(blobs.Blob{Size: x.Size}, info)}
 	c, err := newDraft(item, state.Conversion{Format: "webm", Options: []byte(`{"preset": "veryslow", "audio_bitrate": "128k"}`)})
 	if err != nil {
 		t.Fatal(err)

@@ -11,14 +11,14 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
-	"malla/node/ingest"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 func TestEncodersOfTheMeshDecideAboutAConversion(t *testing.T) {
 	bits := func(names string) uint64 { return ffmpeg.EncoderBits(strings.Fields(names)) }
 	full, fedora, poor := bits("libx264 h264_software aac"), bits("libopenh264 h264_software aac"), bits("aac")
-	item := state.Media{Content: ingest.Describe(blobs.Blob{}, media.Info{Container: media.Matroska, Kind: media.Video, Duration: 60, Streams: []media.Stream{
+	item := state.Media{Content: probe.Describe(blobs.Blob{}, media.Info{Container: media.Matroska, Kind: media.Video, Duration: 60, Streams: []media.Stream{
 		{Type: "video", Codec: "h264", Profile: "High", PixFmt: "yuv420p", Width: 160, Height: 120, FPS: 25, Duration: 60},
 	}})}
 	const encode, refused = `{"copy": "never"}`, "refused"
@@ -58,7 +58,7 @@ func TestHardwareThatNobodyHasIsRefused(t *testing.T) {
 	software, refused := ffmpeg.EncoderBits([]string{"libx264", "aac"}), state.ErrInvalid
 	chip := software | ffmpeg.EncoderBits([]string{"h264_hardware"})
 	item := state.Media{ID: "m1", Owner: "u1",
-		Content: ingest.Describe(blobs.Blob{}, media.Info{Container: media.MOV, Kind: media.Video, Duration: 60, Streams: []media.Stream{
+		Content: probe.Describe(blobs.Blob{}, media.Info{Container: media.MOV, Kind: media.Video, Duration: 60, Streams: []media.Stream{
 			{Type: "video", Codec: "mpeg4", PixFmt: "yuv420p", Width: 160, Height: 120, FPS: 25, Duration: 60},
 		}})}
 	for _, row := range []struct {
@@ -73,7 +73,7 @@ func TestHardwareThatNobodyHasIsRefused(t *testing.T) {
 		{nil, `{}`, errAsked}, // a node with FFmpeg may come
 	} {
 		mesh, log := state.New(), slog.New(slog.DiscardHandler)
-		inputs, err := ingest.New(ingest.Config{State: mesh, Proposer: asking{}, Now: time.Now, Scratch: t.TempDir(), Logger: log})
+		inputs, err := probe.New(probe.Config{State: mesh, Proposer: asking{}, Scratch: t.TempDir(), Logger: log})
 		if err != nil {
 			t.Fatal(err)
 		}

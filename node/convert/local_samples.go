@@ -4,12 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"path/filepath"
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
-	"malla/node/ingest"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -66,7 +67,7 @@ func withoutSlowSubtitles(asked plan.Plan) (_ plan.Plan, hidden bool) {
 	return asked.With(r), true
 }
 
-// withSamples calls use with a task whose input has the bytes of the samples. Files next to its output must be gone when use returns.
+// withSamples calls use with a task whose input has the bytes of the samples. It may be called again with more bytes.
 func (p *Planner) withSamples(ctx context.Context, item *state.Media, d *draft, to plan.Plan, x media.Index, samples []plan.Sample,
 	use func(encode.Task) error) error {
 	t := encode.Task{Params: ffmpeg.Params{Info: to.Input, Threads: p.cfg.Threads}, Request: to.Request, Findings: to.Findings, Trial: true}
@@ -79,15 +80,15 @@ func (p *Planner) withSamples(ctx context.Context, item *state.Media, d *draft, 
 	for _, s := range samples {
 		spans = append(spans, p.sampleSpans(ctx, item, to, x, s)...)
 	}
-	return p.cfg.Inputs.WithSpans(ctx, item, spans, maxSampleInput, func(path string) error {
-		t.Input, t.Output = path, path+".out"
+	return p.cfg.Inputs.With(ctx, item, input.Want{Spans: spans, MaxCopy: maxSampleInput}, func(f *input.File) error {
+		t.Input, t.Output = f.Paths[0], filepath.Join(f.Dir(), "out")
 		return use(t)
 	})
 }
 
 // sampleSpans returns the bytes of the input that a sample needs.
 func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Plan, x media.Index, s plan.Sample) []media.Span {
-	all := []media.Span{{To: item.Content.Blob.Size}}
+	all := input.All()
 	switch {
 	case to.Video.BurnsEmbeddedText():
 		return all
@@ -106,7 +107,7 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 
 // sampleError returns the error of a sample for users. It says nothing about the conversion, which other nodes may do.
 func sampleError(item *state.Media, err error) error {
-	switch tooMuch := errors.Is(err, ingest.ErrTooMuchToCopy); {
+	switch tooMuch := errors.Is(err, input.ErrTooMuchToCopy); {
 	case tooMuch && item.External():
 		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: open the page of the node that serves its folder")
 	case tooMuch:
@@ -115,5 +116,5 @@ func sampleError(item *state.Media, err error) error {
 	if told, ok := errors.AsType[*ffmpeg.Error](err); ok {
 		return state.Errorf(state.Conflict, "%s", told.Msg)
 	}
-	return ingest.UserError(err)
+	return UserError(err)
 }

@@ -2,6 +2,8 @@ package convert
 
 import (
 	"context"
+	"errors"
+	"path/filepath"
 	"slices"
 
 	"malla/blobs"
@@ -10,8 +12,9 @@ import (
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
-	"malla/node/ingest"
+	"malla/node/input"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // resolveOptions makes the choices that the user left to malla. They are stored with the job, so
@@ -28,11 +31,11 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 		return state.InvalidField("subtitles", "need format level %d: finish the upgrade of all nodes first", state.FilmLevel)
 	}
 	if err := p.findBars(ctx, item, d); err != nil {
-		return ingest.UserError(err)
+		return UserError(err)
 	}
 	seen, err := p.findScanType(ctx, item, d)
 	if err != nil {
-		return ingest.UserError(err)
+		return UserError(err)
 	}
 	var nodes []uint64
 	if p.cfg.Encoders != nil {
@@ -42,7 +45,7 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	if p.cfg.Encoder != nil {
 		ignored, err := p.cfg.Encoder.TrySettings(ctx, d.plan)
 		if seen = append(seen, ignored...); err != nil {
-			return ingest.UserError(err)
+			return UserError(err)
 		}
 	}
 	if d.plan.Options != asked {
@@ -51,7 +54,7 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 		}
 	}
 	d.notes = append(d.notes, seen...)
-	return ingest.UserError(err)
+	return UserError(err)
 }
 
 // checkLevel refuses options that some nodes of the mesh may not know.
@@ -69,8 +72,8 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 		return nil
 	}
 	found, err := p.inspect("crop", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
-		err = p.cfg.Inputs.WithFramesAt(ctx, item, times, func(path string) error {
-			files := ffmpeg.Params{Input: path, Info: d.plan.Input, Urgency: u}
+		err = p.cfg.Inputs.WithFramesAt(ctx, item, times, func(f *input.File) error {
+			files := ffmpeg.Params{Input: f.Paths[0], Info: d.plan.Input, Urgency: u}
 			cropped, err := p.cfg.Encoder.FindBars(ctx, encode.Task{Params: files, Request: d.plan.Request})
 			found.choice = cropped.Options.Crop
 			return err
@@ -91,8 +94,8 @@ func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft)
 		return nil, nil
 	}
 	found, err := p.inspect("scan_type", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
-		err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(path string, x media.Index) error {
-			files := ffmpeg.Params{Input: path, Output: path + ".scan", Info: d.plan.Input, Urgency: u}
+		err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(f *input.File, x media.Index) error {
+			files := ffmpeg.Params{Input: f.Paths[0], Output: filepath.Join(f.Dir(), "scan"), Info: d.plan.Input, Urgency: u}
 			scanned, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
 			found = inspection{scanned.Video.ScanType, seen}
 			return err
@@ -137,4 +140,12 @@ func (p *Planner) inspect(option string, item *state.Media, d *draft, look func(
 		p.inspected.Add(key, found)
 	}
 	return found, err
+}
+
+// UserError converts an error from package ffmpeg or spec to an error for users.
+func UserError(err error) error {
+	if option, ok := errors.AsType[*spec.OptionError](err); ok {
+		return state.InvalidField(option.Field, "%s", option.Reason)
+	}
+	return probe.UserError(err)
 }

@@ -16,7 +16,7 @@ func TestOptionsNeedLevel9AndAreResolvedOnce(t *testing.T) {
 	r := newRig(t)
 	r.cfg.Encoders = func() []uint64 { return []uint64{ffmpeg.EncoderBits([]string{"libaom-av1", "aac", "libopus"})} }
 	path := ffmpegtest.Make(t, "film.mp4", strings.Fields("-f lavfi -i testsrc2=s=160x88:d=2 -f lavfi -i sine=d=2 -vf pad=160:120:0:16 -c:v mpeg4")...)
-	film, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "film.mp4", r.Blob(path), false)
+	film, _, err := r.importer(t).Import(t.Context(), "u1", "film.mp4", r.Blob(path), false)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
-	"malla/node/ingest"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // parseRequest returns the format and the options of a request. Its errors come from packages spec and plan.
@@ -35,7 +35,7 @@ func CheckConversion(ask state.Conversion) error {
 func AsPreset(ask state.Conversion) (state.Preset, error) {
 	to, err := parseRequest(ask)
 	if err != nil {
-		return state.Preset{}, ingest.UserError(err)
+		return state.Preset{}, UserError(err)
 	}
 	return presetOf(to)
 }
@@ -53,7 +53,7 @@ func presetOf(to spec.Request) (state.Preset, error) {
 func (p *Planner) AsPreset(ask state.Conversion) (state.Preset, error) {
 	to, err := parseRequest(ask)
 	if err != nil {
-		return state.Preset{}, ingest.UserError(err)
+		return state.Preset{}, UserError(err)
 	}
 	level := p.cfg.State.View().Level()
 	named := to.Preserve && namesOption(ask.Options, "preserve")
@@ -79,7 +79,7 @@ func OlderNodesHarmAudio(r *state.ConversionRule, m *state.Media) bool {
 	if err != nil {
 		return false
 	}
-	return plan.New(to, ingest.InfoOf(m.Content)).ScalesBitrate()
+	return plan.New(to, probe.InfoOf(m.Content)).ScalesBitrate()
 }
 
 // LacksPreserved reports whether a version from below [state.PreserveLevel] lacks the HDR, the bit depth or an audio track that a
@@ -89,7 +89,7 @@ func LacksPreserved(p state.Preset, original, version *state.Media) bool {
 	if err != nil {
 		return false
 	}
-	now, made := plan.New(to, ingest.InfoOf(original.Content)), ingest.InfoOf(version.Content)
+	now, made := plan.New(to, probe.InfoOf(original.Content)), probe.InfoOf(version.Content)
 	video, _ := made.Video()
 	lostHDR := now.Video.KeepsHDR() && !video.Color.HDR()
 	lostDepth := int(media.Text(video.Depth()).Number()) < now.Video.Depth()
@@ -124,7 +124,7 @@ func lacksAudio(now plan.Plan, made media.Info) bool {
 func CheckRule(r *state.ConversionRule) error {
 	to, err := spec.NewRequest(r.Preset.Format, r.Preset.Options)
 	if err != nil {
-		return ingest.UserError(err)
+		return UserError(err)
 	}
 	o := to.Options
 	harmless := spec.Options{
@@ -179,7 +179,7 @@ func Guesser(v *state.View, p state.Preset) func(*state.Media) Guess {
 	}
 	learned, _ := v.Rate(to.CostClass())
 	return func(m *state.Media) Guess {
-		planned := plan.New(to, ingest.InfoOf(m.Content))
+		planned := plan.New(to, probe.InfoOf(m.Content))
 		return Guess{planned.GuessBytes(), planned.Cost(float64(learned.CPU) / 1000)}
 	}
 }

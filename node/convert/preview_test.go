@@ -16,16 +16,16 @@ import (
 	"malla/httpapi/api"
 	"malla/node/convert/encode"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/ingest"
 	"malla/node/ingest/ingesttest"
 	"malla/node/nodetest/suite"
+	"malla/node/probe"
 )
 
 // newSampleRig returns a rig at the newest format level, and its scratch folder.
 func newSampleRig(t *testing.T) (*rig, string) {
 	t.Helper()
 	m, ff, log, scratch := ingesttest.New(t), ffmpegtest.Runner(t), slog.New(slog.DiscardHandler), t.TempDir()
-	inputs, err := ingest.New(ingest.Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: ff, Now: time.Now, Scratch: scratch, Logger: log})
+	inputs, err := probe.New(probe.Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: ff, Scratch: scratch, Logger: log})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func newSampleRig(t *testing.T) (*rig, string) {
 
 func (r *rig) add(t *testing.T, name string, args ...string) state.Media {
 	t.Helper()
-	item, _, err := r.cfg.Inputs.Import(t.Context(), "u1", name, r.Blob(ffmpegtest.Make(t, name, args...)), false)
+	item, _, err := r.importer(t).Import(t.Context(), "u1", name, r.Blob(ffmpegtest.Make(t, name, args...)), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,5 +167,20 @@ func TestQuickEstimateComesCloseToTheResult(t *testing.T) {
 	}
 	if left, _ := os.ReadDir(scratch); len(left) > 0 {
 		t.Errorf("estimates left %v", left)
+	}
+}
+
+func TestPreviewOfTenGigabytesCopiesLittle(t *testing.T) {
+	suite.Slow(t)
+	r, _ := newSampleRig(t)
+	path := ffmpegtest.Make(t, "film.mp4", "-f", "lavfi", "-i", numbered, "-g", "40", "-c:v", "libx264")
+	item, _, err := r.importer(t).Import(t.Context(), "u1", "film.mp4", r.Padded(path, 10e9), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask := state.Conversion{Format: "mp4", Options: []byte(`{"crf": 30}`)}
+	got, err := r.Preview(t.Context(), item, ask, api.PreviewQuery{At: new(4.0)})
+	if err != nil || numberIn(t, got.Original) != 100 || numberIn(t, got.Result) != 100 || r.BytesRead > 200e6 {
+		t.Errorf("got the frame at %v s, %v, after copying %d bytes, want frame 100 from under 200 MB", got.At, err, r.BytesRead)
 	}
 }

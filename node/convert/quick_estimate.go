@@ -15,7 +15,6 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
-	"malla/node/ingest"
 	"malla/node/media"
 )
 
@@ -61,7 +60,7 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 	}
 	defer leave()
 	if err := d.plan.CheckSamples(); err != nil {
-		return api.QuickEstimate{}, ingest.UserError(err)
+		return api.QuickEstimate{}, UserError(err)
 	}
 	var answer api.QuickEstimate
 	var rounds []plan.Measurement

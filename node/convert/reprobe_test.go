@@ -7,12 +7,13 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/ingest"
 	"malla/node/ingest/ingesttest"
+	"malla/node/probe"
 )
 
 // songContent describes a song as the newest format level does.
 func (r *rig) songContent(t *testing.T) state.Content {
 	path := ingesttest.Song(t, "song.flac")
-	return ingest.Describe(r.Blob(path), ffmpegtest.Probe(t, ffmpegtest.Runner(t), path))
+	return probe.Describe(r.Blob(path), ffmpegtest.Probe(t, ffmpegtest.Runner(t), path))
 }
 
 func TestReprobeCorrectsAnOldItemOnce(t *testing.T) {

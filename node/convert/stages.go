@@ -6,7 +6,6 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/convert/plan"
-	"malla/node/ingest"
 	"malla/node/media"
 )
 
@@ -21,7 +20,7 @@ func (p *Planner) planStages(ctx context.Context, item *state.Media, d *draft) e
 	case !d.estimate && !d.plan.SearchesCRF() && (!d.plan.SharesBits() || !staged || err != nil):
 		return p.planEncode(ctx, item, d)
 	case err != nil:
-		return ingest.UserError(err)
+		return UserError(err)
 	}
 	encode := *d // the last stages
 	if d.plan.SharesBits() {

@@ -12,7 +12,7 @@ import (
 func TestStagesArePlannedOnceAllNodesKnowThem(t *testing.T) {
 	suite.Slow(t)
 	r := newRig(t)
-	film, _, err := r.cfg.Inputs.Import(t.Context(), "u1", "film.mp4", r.Blob(ingesttest.Film(t, "film.mp4")), false)
+	film, _, err := r.importer(t).Import(t.Context(), "u1", "film.mp4", r.Blob(ingesttest.Film(t, "film.mp4")), false)
 	if err != nil {
 		t.Fatal(err)
 	}

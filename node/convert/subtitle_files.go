@@ -15,9 +15,9 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/convert/spec"
-	"malla/node/ingest"
 	"malla/node/library/sidecar"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 // Subtitle files that come with a request become further tracks of its input. Their texts are one blob,
@@ -77,7 +77,7 @@ func (p *Planner) storeSubtitles(ctx context.Context, s subtitleFiles) (_ *state
 	if err != nil {
 		return nil, nil, fmt.Errorf("store the subtitles: %w", err)
 	}
-	return new(ingest.Describe(blob, media.Info{Streams: s.tracks})), release, nil
+	return new(probe.Describe(blob, media.Info{Streams: s.tracks})), release, nil
 }
 
 // recipeWord names the subtitle files in a recipe.

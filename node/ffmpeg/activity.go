@@ -20,3 +20,6 @@ func activityOf(ctx context.Context) *atomic.Int64 {
 	}
 	return new(atomic.Int64)
 }
+
+// AddActivity counts bytes for [WithActivity].
+func AddActivity(ctx context.Context, bytes int) { activityOf(ctx).Add(int64(bytes)) }

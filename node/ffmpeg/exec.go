@@ -15,17 +15,24 @@ import (
 // A Command is a run of ffmpeg that reports no progress, so that its standard output can carry the result.
 type Command struct {
 	Args   []string
-	Feeder []string     // see [runFed]
-	Dir    string       // working folder, which it may read; may be empty
-	Paths  []string     // which the log must not name
-	Stdout io.Writer    // an error from it ends the run; may be nil
-	Alive  func() int64 // changes while it makes progress; nil: stalls are not detected
+	Feeder []string      // see [runFed]
+	Stdin  io.ReadCloser // see [InputFile.Stdin]; nil if there is a Feeder
+	Dir    string        // working folder, which it may read; may be empty
+	Paths  []string      // which the log must not name
+	Stdout io.Writer     // an error from it ends the run; may be nil
+	Alive  func() int64  // changes while it makes progress; nil: stalls are not detected
 	Limits ProcessLimits
 }
 
 // Exec runs a command and returns its error messages. A bad exit status is an [*Error].
 func (r *Runner) Exec(ctx context.Context, c Command) (log string, err error) {
-	res, err := runFed(ctx, c.Feeder, child{
+	run := func(ch child) (outcome, error) {
+		if c.Stdin != nil {
+			return runStreamed(ctx, c.Stdin, ch)
+		}
+		return runFed(ctx, c.Feeder, ch)
+	}
+	res, err := run(child{
 		path: r.tools.FFmpeg, launch: r.tools.launch(), dir: c.Dir, args: r.tools.dialect.translate(c.Args),
 		stdout: c.Stdout, alive: c.Alive, limits: c.Limits,
 	})

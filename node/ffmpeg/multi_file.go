@@ -12,10 +12,11 @@ import (
 
 // A MultiFile reads several files as if they were concatenated.
 type MultiFile struct {
-	moved *atomic.Int64
-	files []*os.File
-	ends  []int64
-	Size  int64
+	moved  *atomic.Int64
+	files  []io.ReaderAt
+	opened []*os.File
+	ends   []int64
+	Size   int64
 }
 
 func OpenMultiFile(ctx context.Context, paths []string) (*MultiFile, error) {
@@ -25,7 +26,7 @@ func OpenMultiFile(ctx context.Context, paths []string) (*MultiFile, error) {
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("read tags: %w", err), row.Close())
 		}
-		row.files = append(row.files, f)
+		row.files, row.opened = append(row.files, f), append(row.opened, f)
 		st, err := f.Stat()
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("read tags: %w", err), row.Close())
@@ -38,7 +39,7 @@ func OpenMultiFile(ctx context.Context, paths []string) (*MultiFile, error) {
 
 // Close closes all files.
 func (m *MultiFile) Close() (err error) {
-	for _, f := range m.files {
+	for _, f := range m.opened {
 		err = errors.Join(err, f.Close())
 	}
 	return err

@@ -54,12 +54,9 @@ const MaxFiles = MaxOpenFiles / 2
 // Source returns the URL of the input for ffmpeg.
 func (p Params) Source() string {
 	if p.Stream != nil {
-		return "pipe:0"
+		return pipeSource
 	}
-	if len(p.More) == 0 {
-		return "file:" + p.Input
-	}
-	return "concat:file:" + strings.Join(p.Paths(), "|file:")
+	return urlOf(p.Paths())
 }
 
 // Paths returns the files of the input.
@@ -111,14 +108,7 @@ func (p Params) GuardArgs() []string {
 	if name, ok := BitmapDecoders[p.Bitmaps]; ok {
 		decoders += "," + name
 	}
-	args := append(guardArgs(p.Info.Container, decoders), largeWAVArgs(p.Info)...)
-	if len(p.More) > 0 {
-		args[1] += ",concat"
-	}
-	if p.Stream != nil {
-		args[1] = "pipe"
-	}
-	return args
+	return inputGuardArgs(p.Info, decoders, p.Source())
 }
 
 // CheckPolicy checks the policy again and limits the output's duration by it.

@@ -49,10 +49,7 @@ func (r *Runner) JoinedFile(ctx context.Context, v InputFile) (_ InputFile, done
 	if !v.Info.IsSpliced() {
 		return v, func() {}, nil
 	}
-	var paths []string
-	for _, name := range v.Files {
-		paths = append(paths, filepath.Join(v.Dir, name))
-	}
+	paths := v.Paths()
 	p, err := r.CheckPolicy(Params{Input: paths[0], More: paths[1:], Output: paths[0], Info: v.Info, Threads: 1, Urgency: v.Urgency})
 	if err != nil {
 		return v, func() {}, err

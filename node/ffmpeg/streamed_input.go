@@ -33,8 +33,10 @@ func runStreamed(ctx context.Context, stream io.ReadCloser, c child) (outcome, e
 			fed.Add(int64(n))
 		}
 	}()
-	alive := c.alive
-	c.stdin, c.alive = from, func() int64 { return alive() + fed.Load() }
+	c.stdin = from
+	if alive := c.alive; alive != nil {
+		c.alive = func() int64 { return alive() + fed.Load() }
+	}
 	res, err := runChild(feeding, c)
 	if failed := context.Cause(feeding); failed != nil {
 		err = failed

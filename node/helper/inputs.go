@@ -3,7 +3,6 @@ package helper
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -14,8 +13,8 @@ import (
 
 	"malla/node/convert/plan"
 	"malla/node/helper/wire"
+	"malla/node/input"
 	"malla/node/media"
-	"malla/node/sparse"
 )
 
 // inputs keeps what the segments of a film share, so that it crosses the line once: the index, and the headers that
@@ -32,7 +31,7 @@ type inputs struct {
 // A sharedInput is a sparse file for all orders with the same input.
 type sharedInput struct {
 	turn   chan struct{} // holds a value while a run uses file
-	file   *sparse.File
+	file   *input.File
 	users  int
 	expiry *time.Timer
 }
@@ -41,6 +40,9 @@ type sharedInput struct {
 const keepInputFor = 15 * time.Second
 
 func newInputs(cfg *Config) *inputs { return &inputs{cfg: cfg, shared: map[string]*sharedInput{}} }
+
+// Reserve implements [input.Disk].
+func (all *inputs) Reserve(bytes int64) (func(), error) { return func() {}, all.cfg.Reserve(bytes) }
 
 // index returns the index with that hash, and fetches it unless it was the last one.
 func (all *inputs) index(hash string, fetch func() ([]byte, error)) (x media.Index, err error) {
@@ -63,83 +65,77 @@ func (all *inputs) index(hash string, fetch func() ([]byte, error)) (x media.Ind
 	return x, nil
 }
 
-// An input is a file with the bytes that an order needs.
-type input struct {
-	path   string
-	sought func() bool // reports whether FFmpeg has read any others
-	close  func()
-}
-
-// open fetches the spans of an order. remote returns a reader of the input that expects to be asked for certain spans.
-func (all *inputs) open(ctx context.Context, o wire.Order, x media.Index, dir string, remote func([]media.Span) io.ReadSeekCloser) (in input, err error) {
+// open fetches the spans of an order into a file in dir. Call release when it is no longer read.
+func (all *inputs) open(ctx context.Context, o wire.Order, x media.Index, dir string, from input.Ranges) (_ *input.File, release func(), err error) {
 	size := o.Info.Size
-	spans := sparse.Align(o.Spans, size)
-	fill := func(f *sparse.File, spans []media.Span) error {
-		if err := all.cfg.Reserve(f.Lacks(spans...)); err != nil {
-			return err
-		}
-		src := remote(spans)
-		defer src.Close()
-		return f.Fill(src, spans...)
-	}
-	var common []media.Span
+	source := input.Remote(from, size, all)
+	own, spans := filepath.Join(dir, "in"), input.Align(o.Spans, size)
 	whole := slices.Equal(spans, []media.Span{{To: size}})
+
+	var common []media.Span
 	switch {
 	case o.Segment == nil:
 	case whole || size <= plan.SmallInput:
 		common = spans
 	default:
-		common = overlap(spans, sparse.Align(x.Needs(media.Segment{}), size))
+		common = overlap(spans, input.Align(x.Needs(media.Segment{}), size))
 	}
-	shared, release := (*sharedInput)(nil), func() {}
-	if common != nil {
-		if shared, release, err = all.use(o.Input, size); err != nil {
-			return in, err
-		}
-		select {
-		case shared.turn <- struct{}{}:
-			err = fill(shared.file, common)
-			<-shared.turn
-		case <-ctx.Done():
-			err = ctx.Err()
-		}
+	if common == nil {
+		f, err := source.Open(ctx, own, input.Want{Spans: spans})
+		return f, f.Close, err
 	}
-	if err == nil && whole && shared != nil {
-		return input{shared.file.Name(), func() bool { return false }, release}, nil
+
+	shared, leave, err := all.use(o.Input, size)
+	if err != nil {
+		return nil, nil, err
 	}
-	var own *sparse.File
-	if err == nil {
-		own, err = sparse.Create(filepath.Join(dir, "in"), size)
+	if err := shared.fill(ctx, from, common); err != nil {
+		leave()
+		return nil, nil, err
+	}
+	if whole {
+		return shared.file, leave, nil
+	}
+
+	f, err := source.Open(ctx, own, input.Want{})
+	if err != nil {
+		leave()
+		return nil, nil, err
+	}
+	release = func() { f.Close(); leave() }
+	if err = copySpans(f, shared.file.Paths[0], common); err == nil {
+		err = f.Fill(spans...)
 	}
 	if err != nil {
 		release()
-		return in, err
+		return nil, nil, err
 	}
-	in = input{own.Name(), own.Sought, func() { remove(own); release() }}
-	if shared != nil {
-		err = copySpans(own, shared.file.Name(), common)
-	}
-	if err == nil {
-		err = fill(own, spans)
-	}
-	if err != nil {
-		in.close()
-	}
-	return in, err
+	return f, release, nil
 }
 
-func copySpans(to *sparse.File, from string, spans []media.Span) error {
-	f, err := os.Open(from)
+func (in *sharedInput) fill(ctx context.Context, from input.Ranges, spans []media.Span) error {
+	select {
+	case in.turn <- struct{}{}:
+		defer func() { <-in.turn }()
+		return in.file.FillFrom(from, spans...)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func copySpans(to *input.File, path string, spans []media.Span) error {
+	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	return to.Fill(f, spans...)
+	return to.FillFrom(fileRanges{f}, spans...)
 }
 
-func remove(f *sparse.File) {
-	f.Close()
-	os.Remove(f.Name())
+type fileRanges struct{ *os.File }
+
+func (f fileRanges) Range(s media.Span) (io.Reader, error) {
+	return io.NewSectionReader(f, s.From, s.To-s.From), nil
 }
 
 // overlap returns the bytes that are in both lists, each of which is sorted and disjoint.
@@ -165,7 +161,8 @@ func (all *inputs) use(id string, size int64) (_ *sharedInput, release func(), e
 	in := all.shared[id]
 	if in == nil {
 		in = &sharedInput{turn: make(chan struct{}, 1)}
-		if in.file, err = sparse.Create(filepath.Join(all.cfg.Scratch, "input-"+rand.Text()), size); err != nil {
+		path := filepath.Join(all.cfg.Scratch, "input-"+rand.Text())
+		if in.file, err = input.Remote(nil, size, all).Open(context.Background(), path, input.Want{}); err != nil {
 			return nil, nil, err
 		}
 		in.expiry = time.AfterFunc(keepInputFor, func() { all.drop(id, in) })
@@ -185,7 +182,7 @@ func (all *inputs) drop(id string, in *sharedInput) {
 	defer all.mu.Unlock()
 	if in.users == 0 && all.shared[id] == in {
 		delete(all.shared, id)
-		remove(in.file)
+		in.file.Close()
 	}
 }
 
@@ -196,29 +193,26 @@ func (all *inputs) close() {
 	for id, in := range all.shared {
 		in.expiry.Stop()
 		delete(all.shared, id)
-		remove(in.file)
+		in.file.Close()
 	}
 }
 
 // A remoteInput reads the input of an order from whichever host has that. It asks for the rest of a span at once, and
 // continues where it was after a broken connection.
 type remoteInput struct {
-	runs  *runs
-	ctx   context.Context
-	run   *run
-	spans []media.Span
+	runs *runs
+	ctx  context.Context
+	run  *run
 
-	at   int64
-	body io.ReadCloser // from that offset; may be nil
+	left media.Span    // of the current range
+	body io.ReadCloser // with those bytes; may be nil
 }
 
-func (in *remoteInput) Seek(offset int64, whence int) (int64, error) {
-	if whence != io.SeekStart {
-		return 0, errors.ErrUnsupported
-	}
+// Range implements [input.Ranges].
+func (in *remoteInput) Range(s media.Span) (io.Reader, error) {
 	in.Close()
-	in.at = offset
-	return offset, nil
+	in.left = s
+	return in, nil
 }
 
 func (in *remoteInput) Close() error {
@@ -230,17 +224,16 @@ func (in *remoteInput) Close() error {
 }
 
 func (in *remoteInput) Read(p []byte) (n int, err error) {
-	i := slices.IndexFunc(in.spans, func(s media.Span) bool { return s.From <= in.at && in.at < s.To })
-	if i < 0 {
+	if in.left.From >= in.left.To {
 		return 0, io.EOF
 	}
 	_, err = in.runs.withHost(in.ctx, in.run, "", func(s *session, path string) (err error) {
 		if in.body == nil {
-			if in.body, err = s.do(in.ctx, "GET", fmt.Sprintf("%s/input?from=%d&to=%d", path, in.at, in.spans[i].To), nil); err != nil {
+			if in.body, err = s.do(in.ctx, "GET", fmt.Sprintf("%s/input?from=%d&to=%d", path, in.left.From, in.left.To), nil); err != nil {
 				return err
 			}
 		}
-		if n, err = in.body.Read(p); err != nil {
+		if n, err = in.body.Read(p[:min(int64(len(p)), in.left.To-in.left.From)]); err != nil {
 			in.Close()
 		}
 		if n > 0 {
@@ -248,7 +241,7 @@ func (in *remoteInput) Read(p []byte) (n int, err error) {
 		}
 		return err
 	})
-	in.at += int64(n)
+	in.left.From += int64(n)
 	in.run.moved.Add(int64(n))
 	return n, err
 }

@@ -15,6 +15,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/helper/wire"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -91,14 +92,14 @@ func (rs *runs) encode(ctx context.Context, r *run, o wire.Order, dir string) (_
 			return wire.Result{}, err
 		}
 	}
-	in, err := rs.inputs.open(ctx, o, index, dir, func(spans []media.Span) io.ReadSeekCloser {
-		return &remoteInput{runs: rs, ctx: ctx, run: r, spans: spans}
-	})
+	remote := &remoteInput{runs: rs, ctx: ctx, run: r}
+	defer remote.Close()
+	in, release, err := rs.inputs.open(ctx, o, index, dir, remote)
 	if err != nil {
 		return wire.Result{}, err
 	}
-	defer in.close()
-	t.Input, t.Output, t.Threads = in.path, filepath.Join(dir, outputName), min(max(t.Threads, 1), rs.cfg.Threads)
+	defer release()
+	t.Input, t.Output, t.Threads = in.Paths[0], filepath.Join(dir, outputName), min(max(t.Threads, 1), rs.cfg.Threads)
 	progress := func(p ffmpeg.Progress) {
 		rs.mu.Lock()
 		defer rs.mu.Unlock()
@@ -114,7 +115,7 @@ func (rs *runs) encode(ctx context.Context, r *run, o wire.Order, dir string) (_
 		report, err = rs.cfg.Encoder.Segment(ctx, t, index, *o.Segment, progress)
 	}
 	result := wire.ResultOf(report)
-	result.Hole = !o.Info.Container.IsMPEG() && in.sought() // FFmpeg reads only an extract of an MPEG stream
+	result.Hole = !o.Info.Container.IsMPEG() && errors.Is(in.Check(nil), input.ErrHole) // FFmpeg reads only an extract of an MPEG stream
 	if made, unknown := os.Stat(t.Output); unknown == nil {
 		result.Run.Bytes = made.Size()
 	}

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"os"
 	"path/filepath"
@@ -9,7 +10,9 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/probe"
 )
 
 func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
@@ -37,37 +40,19 @@ func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
 			t.Fatalf("%d: got an index: %t, %v, after reading %d of %d bytes, want indexed %v and r.BytesRead less than %v",
 				seen, indexed, err, r.BytesRead, len(data), (seen == pause), int64(len(data)))
 		}
-		want, err := r.ff.Index(t.Context(), path, InfoOf(item.Content))
+		want, err := r.ff.Index(t.Context(), path, probe.InfoOf(item.Content))
 		if err != nil {
 			t.Fatal(err)
 		}
-		prober := &slowProber{Prober: r.ff, ready: make(chan struct{})} // its index of a copy is unfit
-		close(prober.ready)
-		r.cfg.FFmpeg = prober
-		if got, err := r.Index(t.Context(), item); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := r.prober(t, blindInspector{r.ff}).Index(t.Context(), item); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%d: got %+v, %v, want %+v", seen, got, err, want)
 		}
 	}
 }
 
-func TestIndexOfARecordingIsReplacedAfterTheUpgrade(t *testing.T) {
-	suite.Slow(t)
-	dir, r := t.TempDir(), newRig(t)
-	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:d=6 film.ts")
-	item, _, err := r.Import(t.Context(), "u1", "film.ts", r.Blob(filepath.Join(dir, "film.ts")), false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, raise := range []state.RaiseLevel{{To: state.DurableLevel - 1}, {To: state.DurableLevel}} {
-		if _, err := r.Propose(t.Context(), raise); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := r.indexOf(t.Context(), &item); err != nil {
-			t.Fatal(err)
-		}
-		item, _ = r.View().Media(item.ID)
-		if x, err := r.readIndex(t.Context(), &item); err != nil || x.Loose != (raise.To == state.DurableLevel) {
-			t.Errorf("level %d: got a loose index: %t, %v, want %t", raise.To, x.Loose, err, !x.Loose)
-		}
-	}
+// A blindInspector cannot index a copy.
+type blindInspector struct{ probe.Inspector }
+
+func (blindInspector) Index(context.Context, string, media.Info) (media.Index, error) {
+	return media.Index{Unfit: "It is not real."}, nil
 }

@@ -11,13 +11,14 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
+	"malla/node/probe"
 )
 
 // CueTrackContent returns the description and file extension that a cue track has once it is cut out of
 // file.
 func CueTrackContent(file state.Content) (song state.Content, ending string) {
-	info, format := plan.ExcerptInfo(InfoOf(file))
-	song = Describe(file.Blob, info)
+	info, format := plan.ExcerptInfo(probe.InfoOf(file))
+	song = probe.Describe(file.Blob, info)
 	song.Detailed = file.Detailed // older nodes would drop it
 	return song, format.Name
 }
@@ -39,38 +40,29 @@ func (l *Importer) openCueTrack(ctx context.Context, item state.Media) (*os.File
 
 // cutOut writes a cue track to a file of its own.
 func (l *Importer) cutOut(ctx context.Context, item state.Media, made *taggedCopy) error {
-	leave, err := l.acquire(ctx, l.tagging)
-	if err != nil {
+	if err := l.tagging.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer leave()
+	defer l.tagging.Release(1)
 	ctx, end := withGracePeriod(ctx, retagGrace)
 	defer end()
 	file, blob := item.AsFile(), item.Content.Blob
 	p := encode.Task{
-		Params: ffmpeg.Params{Info: InfoOf(file.Content), Output: filepath.Join(l.cfg.Scratch, "song-"+rand.Text()), Urgency: ffmpeg.Quick},
+		Params: ffmpeg.Params{Info: probe.InfoOf(file.Content), Output: filepath.Join(l.cfg.Scratch, "song-"+rand.Text()), Urgency: ffmpeg.Quick},
 		Retag:  state.Input{Content: &file.Content, Edited: file.Edited}.Retag(),
 	}
 	from, to := item.Within.Seconds()
-	if p.Request, err = plan.Excerpt(p.Info, from, to); err != nil {
+	request, err := plan.Excerpt(p.Info, from, to)
+	if err != nil {
 		return err
 	}
-	release, err := l.cfg.Blobs.Reserve(blob.Size + item.Size())
+	p.Request = request
+	release, err := l.cfg.Blobs.Reserve(item.Size())
 	if err != nil {
 		return err
 	}
 	defer release()
-	dir, err := os.MkdirTemp(l.cfg.Scratch, "whole-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	paths, err := l.cfg.Blobs.FillFiles(ctx, blob.Ref, filepath.Join(dir, "in"), ffmpeg.MaxFiles)
-	if err != nil {
-		return err
-	}
-	p.Input, p.More = paths[0], paths[1:]
-	report, err := l.cfg.Convert(ctx, p, nil)
+	report, err := l.convert(ctx, blob, p)
 	if err != nil {
 		return err
 	}

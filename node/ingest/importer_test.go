@@ -17,7 +17,9 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/ingest/ingesttest"
 	"malla/node/media"
+	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/suite"
+	"malla/node/probe"
 )
 
 // A rig is an importer with real FFmpeg.
@@ -30,15 +32,39 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
-	var err error
 	m := ingesttest.New(t)
 	r := &rig{Mesh: m, ff: ffmpegtest.Runner(t)}
-	r.Importer, err = New(Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: r.ff, Convert: encode.New(r.ff).Convert,
+	var err error
+	r.Importer, err = New(Config{State: m, Proposer: m, Blobs: m, Probe: r.prober(t, r.ff), Convert: encode.New(r.ff).Convert,
 		Now: func() time.Time { return time.Now().Add(r.ahead) }, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
+}
+
+func (r *rig) prober(t *testing.T, ff probe.Inspector) *probe.Prober {
+	t.Helper()
+	p, err := probe.New(probe.Config{State: r.Mesh, Proposer: r.Mesh, Blobs: r.Mesh, Intake: r.Mesh, FFmpeg: ff, Scratch: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// ffmpegs runs ffmpeg in a folder.
+func ffmpegs(t *testing.T, dir, args string, more ...string) {
+	t.Helper()
+	words := append(strings.Fields(args), more...)
+	last := len(words) - 1
+	for i, word := range words {
+		if _, err := os.Stat(filepath.Join(dir, word)); err == nil || i == last {
+			words[i] = filepath.Join(dir, word)
+		}
+	}
+	if err := mediacache.Write(t.Context(), words[last], words[:last]...); err != nil {
+		t.Fatalf("%s: %v", args, err)
+	}
 }
 
 func TestImportRefusesWhatIsNotMedia(t *testing.T) {
@@ -59,7 +85,7 @@ func TestImportRefusesWhatIsNotMedia(t *testing.T) {
 }
 
 // busyProber is an FFmpeg that the system does not let work.
-type busyProber struct{ Prober }
+type busyProber struct{ probe.Inspector }
 
 func (busyProber) Skim(io.ReaderAt, int64) (info media.Info, ok bool, err error) { return }
 
@@ -74,7 +100,7 @@ func (busyProber) Probe(context.Context, string) (media.Info, error) {
 // TestImportRefusesNothingForAFaultOfTheNode, not for good: its bytes would be discarded.
 func TestImportRefusesNothingForAFaultOfTheNode(t *testing.T) {
 	r := newRig(t)
-	r.Importer.cfg.FFmpeg = busyProber{r.ff}
+	r.cfg.Probe = r.prober(t, busyProber{r.ff})
 	if _, _, err := r.Import(t.Context(), "u1", "song.wav", r.Blob(ingesttest.Song(t, "song.wav")), false); !errors.Is(err, state.ErrNoLeader) {
 		t.Errorf("got %v, want that another node or a later try may do it", err)
 	}
@@ -177,7 +203,7 @@ func TestImportIndexesAFilm(t *testing.T) {
 		if got := !item.Content.Index.Ref.IsZero(); got != indexed {
 			t.Errorf("%s: indexed %v, want %v", name, got, indexed)
 		}
-		x, err := r.indexOf(t.Context(), &item)
+		x, err := r.cfg.Probe.SegmentIndex(t.Context(), &item)
 		if err != nil || len(x.Pictures) == 0 || x.Unfit != "" || item.Content.Index.Ref.IsZero() {
 			t.Errorf("%s: %d pictures, %q, %v", name, len(x.Pictures), x.Unfit, err)
 		}

@@ -26,7 +26,7 @@ var sidecarTypes = map[string]string{
 func (l *Importer) describeSidecar(ctx context.Context, one state.Arrival) (state.Content, error) {
 	ending := strings.ToLower(path.Ext(one.Name))
 	content := state.Content{Blob: one.Blob, Type: cmp.Or(sidecarTypes[ending], "application/octet-stream"), Kind: state.Sidecar}
-	if classify.IsAudio(one.Name) && one.Blob.Size > 0 && l.cfg.FFmpeg != nil && l.cfg.State.View().Level() >= state.ArrivalLevel {
+	if classify.IsAudio(one.Name) && one.Blob.Size > 0 && l.cfg.Probe.CanProbe() == nil && l.cfg.State.View().Level() >= state.ArrivalLevel {
 		return l.probeAudioTrack(ctx, content)
 	}
 	if ending != ".nfo" || one.Blob.Size > sidecar.MaxNFO {
@@ -48,8 +48,8 @@ func (l *Importer) describeSidecar(ctx context.Context, one state.Arrival) (stat
 // probeAudioTrack adds the duration and streams of an external audio track. A file that turns out not to be
 // audio is still kept.
 func (l *Importer) probeAudioTrack(ctx context.Context, content state.Content) (state.Content, error) {
-	sound, index, err := l.examine(ctx, content.Blob, nil)
-	l.forget(index)
+	sound, index, err := l.cfg.Probe.Examine(ctx, content.Blob, nil)
+	l.cfg.Probe.Forget(index)
 	if errors.Is(err, state.ErrNotMedia) || err == nil && sound.Kind != "audio" {
 		return content, nil
 	}

@@ -15,7 +15,9 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
+	"malla/node/probe"
 )
 
 const (
@@ -71,7 +73,7 @@ func (l *Importer) retagConversion(item state.Media) (info media.Info, to spec.R
 	if item.Edited == "" || item.Within != nil || l.cfg.Convert == nil || item.Content.Blob.Size > maxRetagSize {
 		return info, to, false
 	}
-	info = InfoOf(item.Content)
+	info = probe.InfoOf(item.Content)
 	to, ok = plan.SelfRemux(info)
 	return info, to, ok
 }
@@ -97,12 +99,10 @@ func withGracePeriod(ctx context.Context, by time.Duration) (longer context.Cont
 
 // retag writes the copy. If the original is to be served, made.path stays empty.
 func (l *Importer) retag(ctx context.Context, item state.Media, p encode.Task, made *taggedCopy) error {
-	select {
-	case l.tagging <- struct{}{}:
-		defer func() { <-l.tagging }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := l.tagging.Acquire(ctx, 1); err != nil {
+		return err
 	}
+	defer l.tagging.Release(1)
 	ctx, end := withGracePeriod(ctx, retagGrace)
 	defer end()
 	release, err := l.cfg.Blobs.Reserve(item.Content.Blob.Size)
@@ -117,16 +117,8 @@ func (l *Importer) retag(ctx context.Context, item state.Media, p encode.Task, m
 			release()
 		}
 	}()
-	whole, err := l.open(ctx, item.Content.Blob)
-	if err != nil {
-		return err
-	}
-	defer whole.drop()
-	if err := whole.complete(); err != nil {
-		return err
-	}
-	p.Input, p.Output = whole.Name(), filepath.Join(l.cfg.Scratch, "tagged-"+rand.Text())
-	report, err := l.cfg.Convert(ctx, p, nil)
+	p.Output = filepath.Join(l.cfg.Scratch, "tagged-"+rand.Text())
+	report, err := l.convert(ctx, item.Content.Blob, p)
 	if err != nil {
 		return err
 	}
@@ -135,4 +127,18 @@ func (l *Importer) retag(ctx context.Context, item state.Media, p encode.Task, m
 	}
 	made.path, made.release, made.size = p.Output, release, report.Bytes
 	return nil
+}
+
+// convert runs a task on all of a blob. After an error there is no output.
+func (l *Importer) convert(ctx context.Context, blob blobs.Blob, t encode.Task) (report encode.Report, err error) {
+	want := input.Want{Spans: input.All(), Files: ffmpeg.MaxFiles}
+	err = input.Stored(l.cfg.Blobs, blob).With(ctx, l.cfg.Scratch, want, func(in *input.File) error {
+		t.Input, t.More = in.Paths[0], in.Paths[1:]
+		report, err = l.cfg.Convert(ctx, t, nil)
+		return err
+	})
+	if err != nil {
+		os.Remove(t.Output)
+	}
+	return report, err
 }

@@ -28,7 +28,7 @@ func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 	dir := t.TempDir()
 	r := newRig(t)
 	r.tagged.keep = 0
-	picture(t, dir, 1000)
+	ffmpegs(t, dir, "-f lavfi -i color=red:s=64x64:r=1:d=1 -frames:v 1 large.png")
 	for _, row := range []struct {
 		name, args string
 		anew       bool // it can be written without encoding
@@ -93,5 +93,12 @@ func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 				runtime.Gosched()
 			}
 		})
+	}
+}
+
+func write(t *testing.T, dir, name string, data []byte) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, name), data, 0o600); err != nil {
+		t.Fatal(err)
 	}
 }

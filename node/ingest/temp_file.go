@@ -12,16 +12,16 @@ import (
 
 // importTempFile implements [Importer.ImportUpload] for a file that stays out of the library.
 func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
-	content, index, err := l.examine(blobs.Temporary(ctx, true), one.Blob, l.cfg.Arrivals.take(one.Upload))
+	content, index, err := l.cfg.Probe.Examine(blobs.Temporary(ctx, true), one.Blob, l.cfg.Arrivals.take(one.Upload))
 	if err != nil {
 		return state.Media{}, 0, err
 	}
-	defer l.forget(index)
+	defer l.cfg.Probe.Forget(index)
 	add := state.AddTempFile{ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Uploads: one.Uploads, Upload: one.Upload}
 	if l.cfg.State.View().Level() >= state.FilmLevel {
 		add.Node, add.Written, add.Held = l.cfg.Node, one.Written, one.Held
-		add.Confirms, index = l.confirmEarly(blobs.Temporary(ctx, true), one.Upload, &content)
-		defer l.forget(index)
+		add.Confirms, index = l.cfg.Probe.ConfirmEarly(blobs.Temporary(ctx, true), one.Upload, &content)
+		defer l.cfg.Probe.Forget(index)
 	}
 	add.Content, add.At = content, l.cfg.Now().UTC()
 	made, err := l.cfg.Proposer.Propose(ctx, add)

@@ -6,8 +6,6 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/media"
-	"malla/node/media/matroska"
 )
 
 // awaitNamesake has a served file hashed that may be the same as an upload, because it has its name and size, and waits
@@ -38,41 +36,4 @@ func (l *Importer) awaitNamesake(ctx context.Context, one state.Arrival) {
 		view = l.cfg.State.View()
 		there, _ = view.File(there.ID)
 	}
-}
-
-// IndexListed records the index of a served video whose bytes were written to blocks, if that is enough. It also
-// records whether the video's rough index is wrong.
-func (l *Importer) IndexListed(ctx context.Context, item state.Media, blocks *matroska.BlockLister) {
-	if c := media.Container(item.Content.Container); l.cfg.FFmpeg == nil || item.Content.Kind != string(media.Video) || c != media.Matroska && c != media.WebM {
-		return
-	}
-	if err := l.indexListed(ctx, item, blocks); err != nil && ctx.Err() == nil {
-		l.cfg.Logger.InfoContext(ctx, "cannot index a video yet", "media", item.ID, "err", err)
-	}
-}
-
-func (l *Importer) indexListed(ctx context.Context, item state.Media, blocks *matroska.BlockLister) error {
-	s, err := l.open(ctx, item.Content.Blob)
-	if err != nil {
-		return err
-	}
-	defer s.drop()
-	info := InfoOf(item.Content)
-	l.indexBlocks(ctx, s, info, blocks)
-	rough, playsRoughly, err := matroska.RoughIndex(readerAt{s.src}, info)
-	if err != nil {
-		return err
-	}
-	if err := s.checkUnchanged(); err != nil {
-		return err
-	}
-	if s.listed != nil && item.Content.Index.Ref.IsZero() {
-		if err := l.recordIndex(ctx, &item, *s.listed); err != nil {
-			return err
-		}
-	}
-	if playsRoughly && ctx.Err() == nil && (s.listed == nil || !rough.Approximates(*s.listed)) {
-		_, err = l.cfg.Proposer.Propose(ctx, state.MarkIrregular{ID: item.ID, Blob: item.Content.Blob.Ref})
-	}
-	return err
 }

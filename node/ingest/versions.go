@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"path"
 	"slices"
@@ -81,7 +80,7 @@ func (l *Importer) isVersion(ctx context.Context, one state.Arrival, content sta
 	var hashes [2]string
 	for i, c := range []state.Content{there, content} {
 		var err error
-		if hashes[i], err = l.streamHash(ctx, c); err != nil {
+		if hashes[i], err = l.cfg.Probe.StreamHash(ctx, c); err != nil {
 			l.cfg.Logger.InfoContext(ctx, "cannot compare two files with the same name; treating them as different recordings",
 				"blob", c.Blob.Ref.Short(), "err", err)
 			return false
@@ -97,24 +96,6 @@ func (l *Importer) seen(one state.Arrival) blobs.Ref {
 		return blobs.Ref{}
 	}
 	return one.Seen
-}
-
-// streamHash hashes the streams of stored bytes, without their tags.
-func (l *Importer) streamHash(ctx context.Context, content state.Content) (string, error) {
-	whole, err := l.open(ctx, content.Blob)
-	if err != nil {
-		return "", fmt.Errorf("open %s: %w", content.Blob.Ref.Short(), err)
-	}
-	defer whole.drop()
-	if err := whole.complete(); err != nil {
-		return "", err
-	}
-	leave, err := l.acquire(ctx, l.probing)
-	if err != nil {
-		return "", err
-	}
-	defer leave()
-	return l.cfg.FFmpeg.StreamHash(ctx, whole.Name(), InfoOf(content))
 }
 
 // textExtensions are the extensions of text files that describe other files.

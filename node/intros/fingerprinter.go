@@ -47,7 +47,7 @@ func fingerprintOf(ctx context.Context, r *ffmpeg.Runner, v ffmpeg.InputFile, se
 	limits := r.DecodeLimits(v.Info, v.Urgency)
 	limits.CPU = r.ReadLimits(v.Info.Size, v.Urgency).CPU
 	out := &ffmpeg.CappedBuffer{Limit: MaxFingerprint}
-	log, err := r.Exec(ctx, ffmpeg.Command{Args: args, Dir: v.Dir, Stdout: out, Limits: limits})
+	log, err := r.Exec(ctx, ffmpeg.Command{Args: args, Dir: v.Dir, Stdin: v.Stdin(), Stdout: out, Limits: limits})
 	switch {
 	case err != nil:
 		return nil, err

@@ -23,6 +23,7 @@ import (
 	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/pipeline"
 	"malla/node/previews"
@@ -33,7 +34,7 @@ type Config struct {
 	Node     state.NodeID
 	State    *state.State
 	Proposer previews.Proposer
-	Blobs    Blobs
+	Blobs    input.Blobs
 	Intake   previews.BlobWriter
 	FFmpeg   *ffmpeg.Runner
 	Makers   func() []blobs.Holder          // the nodes that can currently make fingerprints
@@ -41,12 +42,6 @@ type Config struct {
 	Used     func() time.Time               // when a user last sent a request to this node
 	Scratch  string                         // directory for temporary files; emptied at start
 	Logger   *slog.Logger
-}
-
-// Blobs provides the bytes of episodes and fingerprints.
-type Blobs interface {
-	previews.Blobs
-	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
 
 // A Detector finds intros. The zero value is not usable; see New.

@@ -7,13 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"time"
 
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 )
 
 // maxSearched is how many seconds of an episode are fingerprinted at most. Only the first half is
@@ -40,29 +39,14 @@ func (d *Detector) fingerprint(ctx context.Context, item *state.Media) (err erro
 }
 
 // decode fetches an item and runs FFmpeg on it.
-func (d *Detector) decode(ctx context.Context, item *state.Media) ([]byte, error) {
-	blob := item.Content.Blob
-	if !d.cfg.State.View().InPlace(blob.Ref) { // files in served folders are not copied
-		release, err := d.cfg.Blobs.Reserve(blob.Size)
-		if err != nil {
-			return nil, fmt.Errorf("reserve space for an episode: %w", err)
-		}
-		defer release()
-	}
-	dir, err := os.MkdirTemp(d.cfg.Scratch, "episode-")
-	if err != nil {
-		return nil, fmt.Errorf("scratch folder: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	paths, err := d.cfg.Blobs.FillFiles(ctx, blob.Ref, filepath.Join(dir, "in"), ffmpeg.MaxInputFiles)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
-	}
-	v := ffmpeg.InputFile{Dir: dir, Info: d.cfg.Recall(item.Content), Urgency: ffmpeg.Background}
-	for _, path := range paths {
-		v.Files = append(v.Files, filepath.Base(path))
-	}
-	return fingerprintOf(ctx, d.cfg.FFmpeg, v, min(item.Content.Duration/2, maxSearched))
+func (d *Detector) decode(ctx context.Context, item *state.Media) (data []byte, err error) {
+	source, seconds := input.Stored(d.cfg.Blobs, item.Content.Blob), min(item.Content.Duration/2, maxSearched)
+	err = source.Forwards(ctx, d.cfg.Scratch, d.cfg.Recall(item.Content), func(v ffmpeg.InputFile) error {
+		v.Urgency = ffmpeg.Background
+		data, err = fingerprintOf(ctx, d.cfg.FFmpeg, v, seconds)
+		return err
+	})
+	return data, err
 }
 
 // compare searches an episode for its intro, and records the result.

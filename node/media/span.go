@@ -23,6 +23,14 @@ func JoinSpans(spans []Span, size int64) []Span {
 	return joined
 }
 
+// Length returns the sum of the lengths of spans.
+func Length(spans []Span) (bytes int64) {
+	for _, s := range spans {
+		bytes += s.To - s.From
+	}
+	return bytes
+}
+
 // A Patch replaces a range of a file with data of any length.
 type Patch struct {
 	Span

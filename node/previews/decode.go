@@ -1,6 +1,7 @@
 package previews
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -75,7 +76,7 @@ func (d *Decoder) Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error)
 		if p.film == nil && p.cover == nil {
 			return all, nil
 		}
-		v = d.keyframesOnly(v, p)
+		v = d.keyframesOnly(ctx, v, p)
 	}
 	for {
 		seen, err := d.decodePreviews(ctx, v, p)
@@ -84,6 +85,9 @@ func (d *Decoder) Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error)
 		}
 		if errors.Is(err, ffmpeg.ErrBusy) { // incomplete previews would never be made again
 			return Decoded{}, err
+		}
+		if v.Piped != nil && !p.isMetBy(seen) {
+			return Decoded{}, cmp.Or[error](err, errNeedsSeeking)
 		}
 		all.add(seen)
 		if !all.empty() {
@@ -109,16 +113,26 @@ func (d *Decoder) Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error)
 	}
 }
 
+var errNeedsSeeking = &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "Parts of the file cannot be decoded from a pipe."}
+
+// isMetBy reports whether something was decoded of each stream in the plan.
+func (p decodePlan) isMetBy(seen Decoded) bool {
+	cover := p.cover == nil || seen.Cover != nil
+	film := p.film == nil || len(seen.Scenes) > 0
+	audio := p.sound == nil || len(seen.Peaks) > 0
+	return cover && film && audio
+}
+
 // keyframesOnly returns a file with only the keyframes that the plan needs, if the cues of v tell where they are.
 // Otherwise it returns v. FFmpeg would read all of a Matroska file to find them.
-func (d *Decoder) keyframesOnly(v ffmpeg.InputFile, p decodePlan) (result ffmpeg.InputFile) {
+func (d *Decoder) keyframesOnly(ctx context.Context, v ffmpeg.InputFile, p decodePlan) (result ffmpeg.InputFile) {
 	const name = "keyframes"
 	result = v
-	if !p.keys || len(v.Files) != 1 {
+	if !p.keys {
 		return result
 	}
 	defer d.runner.RecoverParser()
-	in, err := os.Open(filepath.Join(v.Dir, v.Files[0]))
+	in, err := v.Open(ctx)
 	if err != nil {
 		return result // FFmpeg reports it
 	}
@@ -129,7 +143,7 @@ func (d *Decoder) keyframesOnly(v ffmpeg.InputFile, p decodePlan) (result ffmpeg
 	}
 	ok, _ := matroska.WriteKeyframes(out, in, v.Info, min(p.every, p.apart))
 	if out.Close() == nil && ok {
-		result.Files = []string{name}
+		result.Files, result.Piped = []string{name}, nil
 	}
 	return result
 }
@@ -159,11 +173,14 @@ func (d *Decoder) decodePreviews(ctx context.Context, v ffmpeg.InputFile, p deco
 	sound := &peaks{}
 	limits := d.runner.DecodeLimits(v.Info, v.Urgency)
 	limits.FileBytes = maxPreviewBytes
+	if v.Piped != nil { // it cannot skip packets
+		limits.CPU += d.runner.ReadLimits(v.Info.Size, v.Urgency).CPU
+	}
 	args := ffmpeg.MergeChannels(v.Info, p.args(v))
 	if p.film != nil {
 		args = append(d.runner.PlainMatrixArgs(*p.film), args...)
 	}
-	log, err := d.runner.Exec(ctx, ffmpeg.Command{Args: args, Dir: v.Dir, Stdout: sound, Alive: sound.taken.Load, Limits: limits})
+	log, err := d.runner.Exec(ctx, ffmpeg.Command{Args: args, Dir: v.Dir, Stdin: v.Stdin(), Stdout: sound, Alive: sound.taken.Load, Limits: limits})
 	s := Decoded{Every: p.every, Peaks: sound.loudest}
 	var unread error
 	read := func(name string, w, h int) []*image.YCbCr {
@@ -258,17 +275,13 @@ const coverCarrierFile = "hidden"
 
 // findHiddenCover returns a dummy song with the result of [ffmpeg.Runner.RepairCover], if there is one.
 func (d *Decoder) findHiddenCover(ctx context.Context, v ffmpeg.InputFile) (found ffmpeg.InputFile, ok bool, err error) {
-	var paths []string
-	for _, name := range v.Files {
-		paths = append(paths, filepath.Join(v.Dir, name))
-	}
-	file, err := ffmpeg.OpenMultiFile(ctx, paths)
+	file, err := v.Open(ctx)
 	if err != nil {
 		return found, false, err
 	}
 	defer file.Close()
 	cover, picture, err := d.runner.RepairCover(ctx,
-		ffmpeg.Params{Input: paths[0], Output: filepath.Join(v.Dir, coverCarrierFile), Info: v.Info, Urgency: v.Urgency}, file)
+		ffmpeg.Params{Output: filepath.Join(v.Dir, coverCarrierFile), Info: v.Info, Urgency: v.Urgency}, file)
 	if picture == nil {
 		return found, false, err
 	}

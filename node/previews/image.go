@@ -2,6 +2,7 @@ package previews
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"image"
 	"image/color"
@@ -9,7 +10,6 @@ import (
 	"image/jpeg"
 	"image/png"
 	"io"
-	"os"
 
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp"
@@ -38,18 +38,14 @@ func lacksLargePart(m *state.Media) bool {
 }
 
 // readPicture decodes the image in the concatenation of the files at paths.
-func readPicture(paths []string) (image.Image, error) {
+func readPicture(ctx context.Context, v ffmpeg.InputFile) (image.Image, error) {
+	file, err := v.Open(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read an image: %w", err)
+	}
+	defer file.Close()
 	read := func(use func(io.Reader) error) error {
-		var all []io.Reader
-		for _, path := range paths {
-			f, err := os.Open(path)
-			if err != nil {
-				return fmt.Errorf("read an image: %w", err)
-			}
-			defer f.Close()
-			all = append(all, f)
-		}
-		if err := use(io.MultiReader(all...)); err != nil {
+		if err := use(io.NewSectionReader(file, 0, file.Size)); err != nil {
 			return &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "The image cannot be read.", Log: err.Error()}
 		}
 		return nil

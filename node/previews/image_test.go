@@ -5,10 +5,9 @@ import (
 	"image"
 	"image/color"
 	"os"
-	"path/filepath"
 	"testing"
 
-	"malla/cluster/state"
+	"malla/node/ffmpeg"
 	"malla/node/library"
 )
 
@@ -38,16 +37,13 @@ func TestArtworkHasALargePart(t *testing.T) {
 
 func TestLyricsAreReadAcrossChunks(t *testing.T) {
 	const song = "ID3\x03\x00\x00\x00\x00\x00\x14USLT\x00\x00\x00\x0a\x00\x00\x00eng\x00La la\xff\xfb\x90\x00"
-	var paths []string
+	file := ffmpeg.InputFile{Dir: t.TempDir(), Files: []string{"in", "in.1", "in.2"}}
 	for i, piece := range []string{song[:4], song[4:27], song[27:]} {
-		paths = append(paths, filepath.Join(t.TempDir(), "in"))
-		if err := os.WriteFile(paths[i], []byte(piece), 0o600); err != nil {
+		if err := os.WriteFile(file.Paths()[i], []byte(piece), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	item := state.Media{Content: state.Content{Kind: "audio"}}
-	item.Content.Blob.Size = int64(len(song))
-	if got := lyricsOf(&item, paths); len(got) != 1 || string(got[0].data) != "La la" {
+	if got := lyricsOf(t.Context(), file); len(got) != 1 || string(got[0].data) != "La la" {
 		t.Errorf("got %q, want length 1 and got[0].data \"La la\"", got)
 	}
 }

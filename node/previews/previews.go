@@ -21,7 +21,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -30,6 +29,7 @@ import (
 	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/library"
 	"malla/node/media"
 )
@@ -39,7 +39,7 @@ type Config struct {
 	Node     state.NodeID
 	State    States
 	Proposer Proposer
-	Blobs    Blobs
+	Blobs    input.Blobs
 	Intake   BlobWriter
 	FFmpeg   Sampler
 	Makers   func() []blobs.Holder                                   // the nodes that currently convert
@@ -60,16 +60,6 @@ type States interface {
 // Proposer appends commands to the replicated log.
 type Proposer interface {
 	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
-// Blobs provides the bytes of an item, and disk space for them.
-type Blobs interface {
-	// Reserve reserves n bytes on this node's disk until release is called, or returns
-	// blobs.ErrFull.
-	Reserve(n int64) (release func(), err error)
-	// FillFiles creates up to most files, starting with path, whose concatenation is the blob. The
-	// files must not be modified.
-	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
 }
 
 // BlobWriter stores preview packs.
@@ -273,47 +263,41 @@ const maxPack = 32 << 20
 
 // generate generates and stores the pack of an item. It also returns the pack's upload id.
 func (m *Generator) generate(ctx context.Context, item state.Media, u ffmpeg.Urgency) (state.Previews, string, error) {
-	blob := item.Content.Blob
-	if !m.cfg.State.View().InPlace(blob.Ref) { // files in served folders are not copied
-		release, err := m.cfg.Blobs.Reserve(blob.Size)
-		if err != nil {
-			return state.Previews{}, "", fmt.Errorf("reserve space for previews: %w", err)
-		}
-		defer release()
-	}
-	dir, err := os.MkdirTemp(m.cfg.Scratch, "look-")
-	if err != nil {
-		return state.Previews{}, "", fmt.Errorf("scratch folder: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	paths, err := m.cfg.Blobs.FillFiles(ctx, blob.Ref, filepath.Join(dir, "in"), ffmpeg.MaxInputFiles)
-	if err != nil {
-		return state.Previews{}, "", fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
-	}
-	if isPicture(&item) {
-		picture, err := readPicture(paths)
-		if err != nil {
-			return state.Previews{}, "", err
-		}
-		seen, extras, err := sampleImage(picture, library.LargePart(item.FileName()))
-		if err != nil {
-			return state.Previews{}, "", err
-		}
-		return m.store(ctx, seen, 0, extras)
-	}
-	v := ffmpeg.InputFile{Dir: dir, Info: m.cfg.Recall(item.Content), Urgency: u, Sparing: item.ListedEarly() && !item.Looks.Has(state.WaveformLater)}
-	for _, path := range paths {
-		v.Files = append(v.Files, filepath.Base(path))
-	}
-	seen, err := m.sample(ctx, v)
+	var seen Decoded
+	var extras []extra
+	info := m.cfg.Recall(item.Content)
+	err := m.interruptible(ctx, u, func(ctx context.Context) error {
+		return input.Stored(m.cfg.Blobs, item.Content.Blob).Forwards(ctx, m.cfg.Scratch, info, func(v ffmpeg.InputFile) (err error) {
+			v.Urgency, v.Sparing = u, item.ListedEarly() && !item.Looks.Has(state.WaveformLater)
+			seen, extras, err = m.sample(ctx, &item, v)
+			return err
+		})
+	})
 	if err != nil {
 		return state.Previews{}, "", err
 	}
-	extras := lyricsOf(&item, paths)
-	if v.Sparing && item.Content.Kind == string(media.Audio) {
+	return m.store(ctx, seen, item.Content.Duration, extras)
+}
+
+// sample returns what the pack of an item is made of.
+func (m *Generator) sample(ctx context.Context, item *state.Media, v ffmpeg.InputFile) (Decoded, []extra, error) {
+	if isPicture(item) {
+		picture, err := readPicture(ctx, v)
+		if err != nil {
+			return Decoded{}, nil, err
+		}
+		return sampleImage(picture, library.LargePart(item.FileName()))
+	}
+
+	seen, err := m.cfg.FFmpeg.Look(ctx, v)
+	if err != nil || item.Content.Kind != string(media.Audio) {
+		return seen, nil, err
+	}
+	extras := lyricsOf(ctx, v)
+	if v.Sparing {
 		extras = append(extras, extra{name: state.WaveformLater})
 	}
-	return m.store(ctx, seen, item.Content.Duration, extras)
+	return seen, extras, nil
 }
 
 // store builds a pack from the samples and stores it.
@@ -333,23 +317,23 @@ func (m *Generator) store(ctx context.Context, seen Decoded, duration float64, e
 // errInterrupted means that background work was interrupted for a request.
 var errInterrupted = errors.New("interrupted for a more urgent preview")
 
-// sample samples a file with FFmpeg. Background work is canceled as soon as another item is requested.
-func (m *Generator) sample(ctx context.Context, v ffmpeg.InputFile) (Decoded, error) {
-	if v.Urgency > ffmpeg.Background {
-		return m.cfg.FFmpeg.Look(ctx, v)
+// interruptible calls work. Background work is canceled as soon as another item is requested.
+func (m *Generator) interruptible(ctx context.Context, u ffmpeg.Urgency, work func(context.Context) error) error {
+	if u > ffmpeg.Background {
+		return work(ctx)
 	}
 	looking, giveWay := context.WithCancelCause(ctx)
 	defer giveWay(nil)
 	m.setInterrupt(func() { giveWay(errInterrupted) })
 	defer m.setInterrupt(nil)
 	if len(m.requests) > 0 { // a request came in since this item was chosen
-		return Decoded{}, errInterrupted
+		return errInterrupted
 	}
-	seen, err := m.cfg.FFmpeg.Look(looking, v)
+	err := work(looking)
 	if err != nil && context.Cause(looking) == errInterrupted {
-		err = errInterrupted
+		return errInterrupted
 	}
-	return seen, err
+	return err
 }
 
 func (m *Generator) setInterrupt(giveWay func()) {

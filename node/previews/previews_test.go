@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"testing"
 	"testing/synctest"
@@ -13,6 +14,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
 )
@@ -33,10 +35,11 @@ func (d desk) Propose(_ context.Context, cmd state.Command) (state.Result, error
 	return d.Apply(d.View().Index()+1, data)
 }
 
-func (d desk) Reserve(int64) (func(), error) { return func() {}, nil }
-func (d desk) FillFiles(_ context.Context, _ blobs.Ref, path string, _ int) ([]string, error) {
-	return []string{path}, nil
-}
+// served has every blob as an empty file of this machine.
+type served struct{ input.Blobs }
+
+func (served) LinkServed(_ blobs.Ref, path string) bool { return os.WriteFile(path, nil, 0o600) == nil }
+
 func (d desk) Write(context.Context, string, io.Reader, int64) (blobs.Blob, error) {
 	return blobs.Blob{}, errors.New("nothing was seen")
 }
@@ -55,7 +58,7 @@ func (d desk) Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error) {
 
 // maker is one that has this desk for itself.
 func (d desk) maker(dir string) *Generator {
-	return New(Config{Node: "a", State: d, Proposer: d, Blobs: d, Intake: d, FFmpeg: d, Metrics: d, Scratch: filepath.Join(dir, "looks"), Logger: slog.New(slog.DiscardHandler),
+	return New(Config{Node: "a", State: d, Proposer: d, Blobs: served{}, Intake: d, FFmpeg: d, Metrics: d, Scratch: filepath.Join(dir, "looks"), Logger: slog.New(slog.DiscardHandler),
 		Makers: func() []blobs.Holder { return []blobs.Holder{{ID: "a", Weight: 1}} },
 		Recall: func(c state.Content) media.Info {
 			return media.Info{Size: c.Blob.Size, Tags: map[string]string{"ref": c.Blob.Ref.String()}}

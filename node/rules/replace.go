@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/convert"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
-	"malla/node/convert/proof"
 	"malla/node/convert/spec"
-	"malla/node/ingest"
+	"malla/node/convert/worker"
 	"malla/node/media"
 	"malla/node/media/mediafile"
+	"malla/node/probe"
 )
 
 // A file is replaced only if its plan changes nothing but the codec, and a comparison of the result finds nothing else either.
@@ -33,9 +34,9 @@ func kept(format string, args ...any) string {
 func replacingOptions(preset state.Preset, m *state.Media) (_ json.RawMessage, objection string, _ error) {
 	request, err := spec.NewRequest(preset.Format, preset.Options)
 	if err != nil {
-		return nil, "", ingest.UserError(err)
+		return nil, "", convert.UserError(err)
 	}
-	info := ingest.InfoOf(m.Content)
+	info := probe.InfoOf(m.Content)
 	request, err = spec.Resolve(preset.Format, keepingOptions(request, info))
 	if err == nil {
 		err = plan.New(request, info).Check()
@@ -45,7 +46,7 @@ func replacingOptions(preset state.Preset, m *state.Media) (_ json.RawMessage, o
 		return nil, kept("%s", why), nil
 	}
 	if err != nil {
-		return nil, "", ingest.UserError(err)
+		return nil, "", convert.UserError(err)
 	}
 	options, err := json.Marshal(request.Options)
 	return options, objectionToPlan(plan.New(request, info)), err
@@ -103,25 +104,21 @@ func firstLoss(notes []note.Note) string {
 	return ""
 }
 
-// AwaitsVerdict reports whether a job began when all nodes knew verdicts.
-func AwaitsVerdict(v *state.View, j *state.Job) bool {
+// Judge implements [worker.Judge].
+type Judge struct{}
+
+// CheckJob refuses a job unless it began when all nodes knew verdicts.
+func (Judge) CheckJob(v *state.View, j *state.Job) error {
 	for f := range v.RuleFilesOf(j.Input.Media) {
-		if f.Job == j.ID {
-			return f.Level >= state.FilmLevel
+		if f.Job == j.ID && f.Level >= state.FilmLevel {
+			return nil
 		}
 	}
-	return false
+	return ErrNotUpgraded
 }
 
-// A Result is the output of a job that may replace its input.
-type Result struct {
-	Bytes int64
-	Notes []note.Note                    // of the last task
-	Prove func() (proof.Evidence, error) // takes long
-}
-
-// Judge decides whether a result may replace the input of its job. Its errors are those of Prove.
-func Judge(r *state.ConversionRule, j *state.Job, result Result) (*state.Verdict, error) {
+// Verdict decides whether a result may replace the input of its job.
+func (Judge) Verdict(r *state.ConversionRule, j *state.Job, result worker.Result) (*state.Verdict, error) {
 	in, notes := j.Input.Content, slices.Clone(result.Notes)
 	for _, n := range j.DetailedNotes() {
 		notes = append(notes, note.Note(n))

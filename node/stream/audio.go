@@ -11,13 +11,14 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/stream/transcode"
 )
 
 // A audioMaker makes HLS audio clips on this node.
 type audioMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	FFmpeg  AudioEncoder
 	Plan    func(context.Context, state.Media) (plan, error)
 	Scratch string // directory for temporary files
@@ -68,13 +69,12 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 	if len(p.film) > 0 {
 		for ; ; end = from + (end-from+1)/2 {
 			spans = p.index.AudioSpans(p.starts[from], p.starts[end])
-			if end == from+1 || length(spans) <= maxRead {
+			if end == from+1 || media.Length(spans) <= maxRead {
 				break
 			}
 		}
 	}
-	file := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, spans: spans, files: ffmpeg.MaxInputFiles}
-	return file.withInput(ctx, func(in input) error {
+	return input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, wantOf(spans, ffmpeg.MaxInputFiles), func(in *input.File) error {
 		if run.packets = nil; run.next >= end {
 			return nil
 		}
@@ -85,17 +85,10 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 			Begin:    p.begins(),
 			Surround: run.track.surround(),
 		}
-		return m.FFmpeg.Listen(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info}, hearing, func(packet []byte) error {
-			return run.take(packet, in.hitHole)
+		return m.FFmpeg.Listen(ctx, in.InputFile(p.info), hearing, func(packet []byte) error {
+			return run.take(packet, in)
 		})
 	})
-}
-
-func length(spans []media.Span) (n int64) {
-	for _, s := range spans {
-		n += s.To - s.From
-	}
-	return n
 }
 
 // audioClips collects audio packets into clips.
@@ -118,14 +111,14 @@ func (r *audioClips) first(clip int) int64 {
 }
 
 // take adds a packet and stores the clip once it is complete, unless input bytes were missing.
-func (r *audioClips) take(packet []byte, lacking func() bool) error {
+func (r *audioClips) take(packet []byte, in *input.File) error {
 	r.packets = append(r.packets, packet)
 	from := r.first(r.next)
 	if from+int64(len(r.packets)) < r.ends[r.next] {
 		return nil
 	}
-	if lacking() {
-		return errHole
+	if err := in.Check(nil); err != nil {
+		return err
 	}
 	data, err := audioClip(r.packets, r.next, from, r.track.surround().PacketSamples())
 	if err != nil {

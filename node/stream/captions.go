@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/media/mediafile"
 	"malla/node/subtitles"
@@ -14,7 +15,7 @@ import (
 
 // A textMaker extracts subtitles and chapters on this node.
 type textMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	FFmpeg  SubtitleExtractor
 	Plan    func(context.Context, state.Media) (plan, error)
 	Recall  func(state.Content) media.Info
@@ -72,9 +73,8 @@ func captionsOf(s media.Stream) string {
 
 // captions extracts all text subtitles.
 func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]subtitles.Cue, err error) {
-	all := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, files: ffmpeg.MaxInputFiles}
-	err = all.withInput(ctx, func(in input) error {
-		cues, err = m.FFmpeg.Captions(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info})
+	err = input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, wantOf(nil, ffmpeg.MaxInputFiles), func(in *input.File) error {
+		cues, err = m.FFmpeg.Captions(ctx, in.InputFile(p.info))
 		return err
 	})
 	return cues, err
@@ -90,35 +90,20 @@ func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cu
 	if p.blob.Ref == blob.Ref {
 		begin = p.begins()
 	}
-	src, err := m.Blobs.Open(ctx, blob.Ref)
+	var outline media.Outline
+	source := input.Stored(m.Blobs, blob)
+	err = source.Read(ctx, m.Scratch, func(f io.ReaderAt) error {
+		outline, err = mediafile.OutlineOf(f, blob.Size)
+		return err
+	})
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}
-	defer src.Close()
-	outline, err := mediafile.OutlineOf(seekReaderAt{src}, blob.Size)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
-	}
-	from := blobSource{from: m.Blobs, scratch: m.Scratch, blob: blob, spans: outline.Spans}
-	err = from.withInput(ctx, func(in input) error {
-		cues, err = m.FFmpeg.Chapters(ctx, in.path(), info, begin)
+	err = source.With(ctx, m.Scratch, wantOf(outline.Spans, 1), func(in *input.File) error {
+		cues, err = m.FFmpeg.Chapters(ctx, in.Paths[0], info, begin)
 		return err
 	})
 	return cues, err
-}
-
-// seekReaderAt adapts an io.ReadSeeker to io.ReaderAt. It is not safe for concurrent use.
-type seekReaderAt struct{ io.ReadSeeker }
-
-func (a seekReaderAt) ReadAt(p []byte, off int64) (int, error) {
-	if _, err := a.Seek(off, io.SeekStart); err != nil {
-		return 0, err
-	}
-	n, err := io.ReadFull(a, p)
-	if err == io.ErrUnexpectedEOF {
-		err = io.EOF
-	}
-	return n, err
 }
 
 // webVTT formats cues as WebVTT for a stream whose timestamps start at 0.

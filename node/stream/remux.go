@@ -14,6 +14,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -41,7 +42,7 @@ func isRemux(name string) bool { return strings.HasPrefix(name, "refit-") }
 
 // A remuxMaker remuxes videos on this node.
 type remuxMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	Intake  BlobWriter
 	FFmpeg  Remuxer
 	Recall  func(state.Content) media.Info
@@ -72,12 +73,12 @@ func (m *remuxMaker) make(ctx context.Context, item state.Media, name string, ke
 		return fmt.Errorf("scratch folder: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	in := filepath.Join(dir, "in")
-	if err := m.Blobs.Fill(ctx, item.Content.Blob.Ref, in); err != nil {
-		return fmt.Errorf("read %s: %w", item.Content.Blob.Ref.Short(), err)
-	}
 	out := filepath.Join(dir, "out")
-	if _, err := m.FFmpeg.Remux(ctx, ffmpeg.Params{Input: in, Output: out, Info: m.Recall(item.Content), Urgency: ffmpeg.Watched}); err != nil {
+	err = input.Stored(m.Blobs, item.Content.Blob).With(ctx, dir, wantOf(nil, 1), func(in *input.File) error {
+		_, err := m.FFmpeg.Remux(ctx, ffmpeg.Params{Input: in.Paths[0], Output: out, Info: m.Recall(item.Content), Urgency: ffmpeg.Watched})
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	var made remuxed

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/media/matroska"
 )
@@ -30,7 +30,7 @@ func mayPlayRoughly(item state.Media) bool {
 
 // A roughMaker makes rough indexes on this node.
 type roughMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	Recall  func(state.Content) media.Info
 	Scratch string
 }
@@ -42,7 +42,7 @@ func (m *roughMaker) make(ctx context.Context, item state.Media, name string, ke
 		x, _, err = matroska.RoughIndex(f, m.Recall(item.Content))
 		return err
 	}
-	if err := (blobSource{from: m.Blobs, scratch: m.Scratch, blob: item.Content.Blob}).withReader(ctx, read); err != nil {
+	if err := input.Stored(m.Blobs, item.Content.Blob).Read(ctx, m.Scratch, read); err != nil {
 		return fmt.Errorf("read %s: %w", item.Content.Blob.Ref.Short(), err)
 	}
 	data, err := json.Marshal(x)
@@ -50,32 +50,6 @@ func (m *roughMaker) make(ctx context.Context, item state.Media, name string, ke
 		return err
 	}
 	return keep(name, data)
-}
-
-// withReader calls use with the file. It reads a served file on this node directly, because opening a chunk
-// reads all of that chunk.
-func (r blobSource) withReader(ctx context.Context, use func(io.ReaderAt) error) error {
-	dir, err := os.MkdirTemp(r.scratch, "read-")
-	if err != nil {
-		return fmt.Errorf("scratch folder: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	if done, err := r.served(dir, func(in input) error {
-		f, err := os.Open(in.path())
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		return use(f)
-	}); done {
-		return err
-	}
-	src, err := r.from.Open(ctx, r.blob.Ref)
-	if err != nil {
-		return err
-	}
-	defer src.Close()
-	return use(seekReaderAt{src})
 }
 
 // roughIndex has a node make the rough index of a video. Its field Rough is false if there is none.

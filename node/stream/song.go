@@ -13,6 +13,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/stream/transcode"
 )
@@ -202,7 +203,7 @@ func (r *songReader) Close() error {
 
 // A songMaker transcodes song clips on this node.
 type songMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	FFmpeg  FrameEncoder
 	Recall  func(state.Content) media.Info
 	Plan    func(context.Context, state.Media) (plan, error)
@@ -225,23 +226,26 @@ func (m *songMaker) make(ctx context.Context, item state.Media, name string, kee
 	if err != nil || !ok || !slices.Contains(transcode.FrameRates, rate) || from >= to {
 		return errNoPart
 	}
-	file := blobSource{from: m.Blobs, scratch: m.Scratch, blob: item.Content.Blob, files: ffmpeg.MaxInputFiles}
+	blob := item.Content.Blob
 	if info.IsSpliced() {
 		joined, err := m.Plan(ctx, item)
 		if err != nil {
 			return err
 		}
-		file.blob, info = joined.blob, joined.info
+		blob, info = joined.blob, joined.info
 		sound, _ = info.Audio()
 	}
-	return file.withInput(ctx, func(in input) error {
+	return input.Stored(m.Blobs, blob).With(ctx, m.Scratch, wantOf(nil, ffmpeg.MaxInputFiles), func(in *input.File) error {
 		var clip []byte
-		next := from
+		of, next := of, from // it starts again if the file changes
 		wanted := transcode.Frames{Format: format, Track: sound.Index, Rate: rate, From: from, To: to, Begin: info.StartTime()}
-		return m.FFmpeg.EncodeFrames(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: info}, wanted, func(frame []byte) error {
+		return m.FFmpeg.EncodeFrames(ctx, in.InputFile(info), wanted, func(frame []byte) error {
 			clip = append(clip, frame...)
 			if next++; next != of.after(1).firstFrame() && next != to {
 				return nil
+			}
+			if err := in.Check(nil); err != nil {
+				return err
 			}
 			data := clip
 			clip = nil

@@ -32,7 +32,7 @@ func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 	m := newMesh(t, 1)
 	n := m.nodes["n1"]
 	n.cfg.Recall = func(state.Content) media.Info { return info }
-	n.maker = &makers{song: &songMaker{Blobs: disk{path}, FFmpeg: transcode.New(runner), Recall: n.cfg.Recall, Scratch: t.TempDir()}}
+	n.maker = &makers{song: &songMaker{Blobs: servedDisk{disk{path}}, FFmpeg: transcode.New(runner), Recall: n.cfg.Recall, Scratch: t.TempDir()}}
 	n.cache.limit = 64 << 20
 	return m, n
 }

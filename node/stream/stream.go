@@ -41,6 +41,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/stream/transcode"
 )
@@ -53,7 +54,7 @@ const recipe = 3
 type Config struct {
 	Node    string
 	State   States
-	Blobs   Blobs
+	Blobs   input.Blobs
 	Intake  BlobWriter
 	FFmpeg  *ffmpeg.Runner                                               // nil if there is none; other nodes then make all parts
 	Recall  func(state.Content) media.Info                               // returns an item's stored probe result
@@ -80,21 +81,6 @@ type States interface {
 	View() *state.View
 	// WaitIndex blocks until the state has reached index.
 	WaitIndex(ctx context.Context, index uint64) error
-}
-
-// Blobs provides the content of items.
-type Blobs interface {
-	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
-	// Fill writes the blob to a file at path.
-	Fill(ctx context.Context, ref blobs.Ref, path string) error
-	// FillFiles provides the blob as at most most read-only files, to be concatenated. The first is
-	// at path.
-	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
-	// LinkServed creates a link at path if the blob is an unchanged file in a served folder on this node.
-	LinkServed(ref blobs.Ref, path string) bool
-	// Reserve reserves n bytes on this node's disk until release is called, or returns
-	// blobs.ErrFull.
-	Reserve(n int64) (release func(), err error)
 }
 
 // Peers sends requests to other nodes.

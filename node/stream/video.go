@@ -11,13 +11,14 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/stream/transcode"
 )
 
 // A videoMaker encodes video clips on this node.
 type videoMaker struct {
-	Blobs   Blobs
+	Blobs   input.Blobs
 	FFmpeg  ClipEncoder
 	Plan    func(context.Context, state.Media) (plan, error)
 	Scratch string // directory for temporary files
@@ -88,20 +89,14 @@ func (m *videoMaker) keepInit(made track, p *plan, q quality, keep func(string, 
 // run encodes the frames of s. Undecodable frames may be missing from the result, as at the start
 // of a recording that began in the middle of a broadcast.
 func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v transcode.View) (made track, err error) {
-	film := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, spans: p.index.Needs(v.Around(p.index, p.info, s)), files: ffmpeg.MaxFiles}
-	err = film.withInput(ctx, func(in input) error {
-		out := filepath.Join(in.dir, "out")
-		if _, err := m.FFmpeg.Clip(ctx, ffmpeg.Params{
-			Input:   in.path(),
-			More:    in.more(),
-			Output:  out,
-			Info:    p.info,
-			Threads: m.Threads,
-			Urgency: ffmpeg.Watched,
-		}, p.index, s, v); err != nil {
+	want := wantOf(p.index.Needs(v.Around(p.index, p.info, s)), ffmpeg.MaxFiles)
+	err = input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, want, func(in *input.File) error {
+		run := in.Params()
+		run.Output, run.Info, run.Threads, run.Urgency = filepath.Join(in.Dir(), "out"), p.info, m.Threads, ffmpeg.Watched
+		if _, err := m.FFmpeg.Clip(ctx, run, p.index, s, v); err != nil {
 			return err
 		}
-		f, err := os.Open(out)
+		f, err := os.Open(run.Output)
 		if err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -39,13 +40,21 @@ func (d disk) Open(context.Context, blobs.Ref) (blobs.Reader, error) {
 	return file{f}, err
 }
 
-func (d disk) Fill(_ context.Context, _ blobs.Ref, path string) error { return os.Link(d.path, path) }
-
 func (d disk) Reserve(int64) (func(), error) { return func() {}, nil }
 
-func (d disk) FillFiles(ctx context.Context, ref blobs.Ref, path string, _ int) ([]string, error) {
-	return []string{path}, d.Fill(ctx, ref, path)
+// Chunks fails, as do links on a disk that has none.
+func (disk) Chunks(context.Context, blobs.Blob) ([]blobs.Ref, error) {
+	return nil, errors.ErrUnsupported
 }
+
+func (disk) LinkChunk(context.Context, blobs.Ref, blobs.Ref, string) error {
+	return errors.ErrUnsupported
+}
+
+// servedDisk has that file in a served folder.
+type servedDisk struct{ disk }
+
+func (d servedDisk) LinkServed(_ blobs.Ref, path string) bool { return os.Symlink(d.path, path) == nil }
 
 // film is an item that was made by ffmpeg with these arguments.
 func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, plan) {

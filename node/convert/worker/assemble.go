@@ -15,6 +15,7 @@ import (
 	"malla/node/convert/damage"
 	"malla/node/convert/encode"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -139,7 +140,7 @@ func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Ta
 			places <- struct{}{}
 			defer func() { <-places }()
 			path := filepath.Join(t.dir, fmt.Sprintf("part-%d", k.Seq))
-			err := w.fetch(patience, t.attempt, func() error { return w.cfg.Blobs.Fill(ctx, k.Output.Blob.Ref, path) })
+			err := w.fetch(patience, t.attempt, func() error { return input.Stored(w.cfg.Blobs, k.Output.Blob).Place(ctx, path) })
 			if err == nil {
 				paths[i] = path
 				return

@@ -47,7 +47,7 @@ func TestPartsAreDroppedOnlyIfARetryCannotHelp(t *testing.T) {
 		{name: "the rest has no packets", kind: state.Audio, err: ffmpeg.ErrBadOutput},
 	} {
 		for tries := range state.MaxAttempts {
-			run := taskRun{task: state.Task{Kind: row.kind, Attempt: tries + 1, Tries: make([]state.Attempt, tries)}}
+			run := taskRun{encoder: ownEncoder{}, task: state.Task{Kind: row.kind, Attempt: tries + 1, Tries: make([]state.Attempt, tries)}}
 			run.job.Input.Content = &state.Content{Detailed: true}
 			if got, want := New(Config{State: state.New()}).needsWholeConversion(&run, row.err), tries >= row.after; got != want {
 				t.Errorf("%s, after %d attempts: got %t, want %t", row.name, tries, got, want)
@@ -88,7 +88,7 @@ func TestPartsThatAnOlderNodeWouldColourDifferentlyAreNotJoined(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		run := taskRun{task: state.Task{Kind: state.Segment}}
+		run := taskRun{encoder: ownEncoder{}, task: state.Task{Kind: state.Segment}}
 		run.job.Input.Content = &state.Content{Detailed: row.detailed}
 		run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 1280, Height: 720, PixFmt: row.pixels, Color: media.Color{Matrix: row.matrix}}}
 		run.plan = plan.New(to, run.info)

@@ -5,14 +5,12 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"malla/blobs"
-	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/node/convert/encode"
@@ -20,7 +18,6 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
-	"malla/node/rules"
 )
 
 // A taskRun holds the working data of a running attempt.
@@ -31,20 +28,18 @@ type taskRun struct {
 	asked  plan.Plan  // as the job has it
 	plan   plan.Plan  // with what earlier stages have found
 	info   media.Info // of the job's input
+	id     string     // random; names its output and its shared files
 	dir    string     // private scratch folder
 	outDir string     // for the output; "" if that is dir
-	output string     // upload id of the output
 	began  time.Time  // when the converter was last started
 	room   int64      // bytes that the owner had left at the start
 
-	upload *state.Upload // that is still bringing the input; usually nil
-	local  bool          // the input and the outputs are [LocalFiles]
-	lent   bool          // a [Helper] runs the encoder
+	source  source
+	encoder encoder
+	output  output
 
 	freeSlot func()       // see [Loan].Done
-	linked   *linkedFile  // nil unless paths is a link
-	input    *wholeInput  // nil until the task needs it
-	paths    []string     // see [Worker.input]
+	shared   *sharedInput // nil until the task needs it
 	spans    []media.Span // of the input that the encoder gets; nil: all
 	texts    []string     // see [Worker.loadTexts]
 	burnText []byte       // see [Worker.loadBurnText]
@@ -76,12 +71,12 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 	step.End(err)
 	if run.Err() != nil {
 		if !made.content.Blob.Ref.IsZero() {
-			w.discard(ctx, t.output) // it was never reported, so nothing references it
+			t.output.discard(ctx) // it was never reported, so nothing references it
 		}
 		log.InfoContext(ctx, "task stopped", "took", time.Since(began))
 		return
 	}
-	if err != nil && t.upload != nil {
+	if errors.Is(err, errAwaitsUpload) {
 		w.handBack(ctx, t)
 		log.InfoContext(ctx, "a task waits for the rest of its upload", "err", logText(err))
 		return
@@ -127,14 +122,11 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 	if !ok {
 		return nil, false
 	}
-	t := &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text(), room: view.RoomOf(job.Owner)}
+	t := &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), id: rand.Text(), room: view.RoomOf(job.Owner)}
 	if files := job.Input.Subtitles; files != nil {
 		t.info.Streams = slices.Concat(t.info.Streams, w.cfg.Recall(*files).Streams)
 	}
-	if u, arriving := view.UploadOf(&job); arriving {
-		t.upload = &u
-	}
-	t.local, t.lent = w.cfg.Local != nil, w.helper != nil && schedule.MayLend(&job, &task, view)
+	t.source, t.encoder, t.output = w.sourceOf(view, t), w.encoderOf(view, t), w.outputOf(t)
 	return t, true
 }
 
@@ -143,8 +135,27 @@ var (
 	errTooOld   = errors.New("the node is too old for this work: upgrade it")
 )
 
-// execute does the work of an attempt in a scratch folder of its own.
+// execute does the work of an attempt in a scratch folder of its own, and checks the input afterwards.
 func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err error) {
+	if t.dir, err = os.MkdirTemp(w.cfg.Scratch, "task-"); err != nil {
+		return taskOutput{}, t.source.check(fmt.Errorf("scratch folder: %w", err))
+	}
+	defer os.RemoveAll(t.dir)
+	defer t.source.end()
+
+	made, err = w.work(ctx, t)
+	err = t.source.check(err)
+	if err == nil {
+		return made, nil
+	}
+	if !made.content.Blob.Ref.IsZero() {
+		t.output.discard(ctx)
+	}
+	return taskOutput{}, err
+}
+
+// work plans an attempt, and runs the method for its kind of task.
+func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if w.cfg.FFmpeg == nil {
 		return taskOutput{}, errNoFFmpeg
 	}
@@ -154,32 +165,25 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	}
 	t.asked = plan.New(request, t.info)
 	t.plan = t.asked
-	if t.job.Replaces && !rules.AwaitsVerdict(w.cfg.State.View(), &t.job) {
-		return taskOutput{}, rules.ErrNotUpgraded
+	if t.job.Replaces {
+		if err := w.cfg.Judge.CheckJob(w.cfg.State.View(), &t.job); err != nil {
+			return taskOutput{}, err
+		}
 	}
 	if err := t.checkOlderNodes(); err != nil {
 		return taskOutput{}, err
 	}
-	release, err := w.cfg.Blobs.Reserve(w.spaceNeeded(t))
+	release, err := w.cfg.Blobs.Reserve(t.output.scratchBytes(w.spaceNeeded(t)))
 	if err != nil {
-		return taskOutput{}, fmt.Errorf("reserve space for input and output: %w", err)
+		return taskOutput{}, fmt.Errorf("reserve space for the output: %w", err)
 	}
 	defer release()
-	if t.dir, err = os.MkdirTemp(w.cfg.Scratch, "task-"); err != nil {
-		return taskOutput{}, fmt.Errorf("scratch folder: %w", err)
+	if err := t.source.begin(ctx); err != nil {
+		return taskOutput{}, err
 	}
-	defer os.RemoveAll(t.dir)
-	defer w.releaseInput(t)
-	if t.local && !w.link(t) {
-		return taskOutput{}, errInputChanged
-	}
-	if t.local && t.task.Kind.Completes() && !t.job.Estimate {
-		dir, remove := w.cfg.Local.ResultFolder(t.job.Input.Content.Blob.Ref)
-		defer remove()
-		if ffmpeg.CheckPath(dir) == nil { // otherwise the result is copied there
-			t.outDir = dir
-		}
-	}
+	outDir, remove := t.output.folder()
+	defer remove()
+	t.outDir = outDir
 	w.updateStatus(t.attempt, func(r *running) { r.dir, r.outDir = t.dir, t.outDir })
 	if err := w.loadTexts(ctx, t); err != nil {
 		return taskOutput{}, err
@@ -188,13 +192,7 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	if !known {
 		return taskOutput{}, fmt.Errorf("%w: tasks of kind %s", errTooOld, t.task.Kind)
 	}
-	if made, err = make(w, ctx, t); t.linked.checkUnchanged() == nil {
-		return made, err
-	}
-	if !made.content.Blob.Ref.IsZero() {
-		w.discard(ctx, t.output)
-	}
-	return taskOutput{}, errInputChanged
+	return make(w, ctx, t)
 }
 
 // runners maps each kind of task to the method that runs it.
@@ -215,7 +213,7 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
 func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
 	w.updateStatus(t.attempt, func(r *running) { r.waiting, r.hasInput = true, true })
-	leave, err := w.acquire(ctx, t)
+	leave, err := t.source.acquire(ctx, t.encoder.slots())
 	if err != nil {
 		return encode.Report{}, err
 	}
@@ -228,59 +226,6 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 	})
 	w.budgets.spend(&t.task, report.CPU, time.Now())
 	return report, err
-}
-
-// acquire waits for a slot. Following an upload may take hours, so such tasks have places of their own, and do not wait for one.
-func (w *Worker) acquire(ctx context.Context, t *taskRun) (leave func(), err error) {
-	if w.host != nil && !t.lent {
-		return w.host.acquire(ctx, t)
-	}
-	if t.upload == nil || !t.task.Kind.PreparesAudio() {
-		return w.queues.acquire(ctx, t.task)
-	}
-	select {
-	case w.followers <- struct{}{}:
-		return func() { <-w.followers }, nil
-	default:
-		return nil, errAwaitsUpload
-	}
-}
-
-// store stores the file at path on enough nodes.
-func (w *Worker) store(ctx context.Context, t *taskRun, path string) (blobs.Blob, error) {
-	if t.local {
-		return w.cfg.Local.Keep(t.job.Input.Content.Blob.Ref, path)
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
-	}
-	defer f.Close()
-	counted := countingReader{f, func(n int) { w.updateStatus(t.attempt, func(r *running) { r.moved.Add(int64(n)) }) }}
-	blob, err := w.cfg.Intake.Write(ctx, t.output, counted, blobs.MaxBlobSize)
-	if err != nil {
-		return blobs.Blob{}, fmt.Errorf("%w: %w", errStoreOutput, err)
-	}
-	return blob, nil
-}
-
-// A countingReader reports the number of bytes read through it.
-type countingReader struct {
-	io.Reader
-	onRead func(n int)
-}
-
-func (c countingReader) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.onRead(n)
-	return n, err
-}
-
-// discard drops an unwanted output, even if ctx has ended.
-func (w *Worker) discard(ctx context.Context, id string) {
-	if err := w.cfg.Intake.Discard(context.WithoutCancel(ctx), id); err != nil && w.cfg.Local == nil {
-		w.log.WarnContext(ctx, "cannot discard a task's output; garbage collection will delete it", "err", err)
-	}
 }
 
 // emptyScratch removes what an earlier process left.

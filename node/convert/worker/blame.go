@@ -57,7 +57,8 @@ func (w *Worker) evidence(t *taskRun) (e evidence) {
 
 // needsWholeConversion reports whether err means that the job must be redone in one piece.
 func (w *Worker) needsWholeConversion(t *taskRun, err error) bool {
-	if err == nil || t.lent || t.task.Kind == state.Sample || t.job.Estimate {
+	measures := t.task.Kind == state.Sample || t.job.Estimate
+	if err == nil || measures || !t.encoder.isMember() {
 		return false
 	}
 	if errors.Is(t.checkOlderNodes(), ffmpeg.ErrMismatch) || t.partsLost(err) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
-	"runtime"
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
@@ -13,21 +12,21 @@ import (
 
 // params returns the parameters for a conversion to the named output file. If no input files are
 // given, the input is not read.
-func (w *Worker) params(t *taskRun, output string, input ...string) encode.Task {
+func (w *Worker) params(t *taskRun, output string, in ...string) encode.Task {
 	p := encode.Task{
 		Params:  ffmpeg.Params{Output: filepath.Join(cmp.Or(t.outDir, t.dir), output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
 		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), BurnText: t.burnText,
 		Texts: t.texts, Score: t.job.Estimate, Replaces: t.job.Replaces,
 	}
-	if len(input) > 0 {
-		p.Input, p.More = input[0], input[1:]
+	if len(in) > 0 {
+		p.Input, p.More = in[0], in[1:]
 	}
 	return p
 }
 
 // convert converts the whole input in one piece.
 func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
-	in, err := w.input(ctx, t)
+	in, err := t.source.whole(ctx)
 	if err != nil {
 		return taskOutput{}, err
 	}
@@ -39,20 +38,15 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	inside, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (_ encode.Report, err error) {
-		if t.local && t.plan.Tracks.Copied().Film && runtime.GOOS != "windows" { // where an open file cannot be replaced
-			written := writeBehind(ctx, p.Output)
-			defer func() { err = cmp.Or(written(), err) }()
-		}
+		written := t.output.watch(ctx, p.Output)
+		defer func() { err = cmp.Or(written(), err) }()
 		watch := func(now ffmpeg.Progress) {
 			progress(now)
 			if full := w.cfg.State.View().CheckOutputQuota(t.job.Owner, now.Bytes); full != nil {
 				stop(full) // encoding the rest would be wasted
 			}
 		}
-		if t.lent {
-			return w.helper.Encoder.Convert(inside, w.loan(t), p, watch)
-		}
-		return w.cfg.FFmpeg.Convert(inside, p, watch)
+		return t.encoder.convert(inside, p, watch)
 	})
 	if err != nil && ctx.Err() == nil && inside.Err() != nil {
 		err = context.Cause(inside)
@@ -69,7 +63,7 @@ func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, rep
 	if err != nil {
 		return taskOutput{}, err
 	}
-	blob, err := w.store(ctx, t, p.Output)
+	blob, err := t.output.keep(ctx, p.Output)
 	if err != nil {
 		return taskOutput{}, err
 	}
@@ -81,7 +75,7 @@ func (w *Worker) storePart(ctx context.Context, t *taskRun, path string, report 
 	if t.task.Kind.Measures() {
 		return taskOutput{report: report}, nil
 	}
-	blob, err := w.store(ctx, t, path)
+	blob, err := t.output.keep(ctx, path)
 	if err != nil {
 		return taskOutput{}, err
 	}

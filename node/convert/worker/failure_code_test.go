@@ -11,6 +11,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 )
 
 func TestFailureHasACode(t *testing.T) {
@@ -23,7 +24,7 @@ func TestFailureHasACode(t *testing.T) {
 		{ffmpeg.ErrDamaged, state.FailedDamaged},
 		{ffmpeg.ErrMemory, state.FailedCrashed},
 		{&ffmpeg.Error{Kind: ffmpeg.Unexpected}, state.FailedOther},
-		{errInputChanged, state.FailedInputChanged},
+		{input.ErrChanged, state.FailedInputChanged},
 		{state.Errorf(state.Full, "over the limit"), state.FailedQuota},
 		{blobs.ErrNotFound, state.FailedInputMissing},
 		{errors.Join(errStoreOutput, blobs.ErrUnavailable), state.FailedNodeOffline},

@@ -3,10 +3,12 @@ package worker
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"malla/blobs"
 	"malla/blobs/retry"
+	"malla/node/input"
 )
 
 const (
@@ -32,6 +34,18 @@ func (w *Worker) fetch(ctx context.Context, a attempt, get func() error) error {
 			return err
 		}
 	}
+}
+
+// fetchFile is [input.Source.Open] with the patience of [Worker.fetch].
+func (w *Worker) fetchFile(ctx context.Context, t *taskRun, from input.Source, path string, want input.Want) (f *input.File, err error) {
+	err = w.fetch(ctx, t.attempt, func() error {
+		f, err = from.Open(ctx, path, want)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the input: %w", err)
+	}
+	return f, nil
 }
 
 // isUnreachable reports whether data is missing only because nodes that may have it do not answer.

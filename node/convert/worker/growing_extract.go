@@ -5,10 +5,9 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 	"sync"
 
-	"malla/cluster/state"
+	"malla/node/input"
 )
 
 // A growingExtract is the extract of a film that is still arriving. One goroutine writes it, and the job's tasks read
@@ -24,38 +23,19 @@ type growingExtract struct {
 	grown chan struct{} // closed and replaced when those change
 }
 
-// followUpload returns the extract of the task's upload. Reads wait for bytes that have not arrived.
-func (w *Worker) followUpload(ctx context.Context, t *taskRun) (r io.ReadCloser, err error) {
-	err = w.withShared(ctx, t, func(in *wholeInput) (err error) {
-		x := in.growing.Load()
-		if x == nil {
-			if x, err = w.startExtract(ctx, t, filepath.Join(in.dir, "growing")); err != nil {
-				return err
-			}
-			in.growing.Store(x)
-		}
-		r, err = x.open(ctx)
-		return err
-	})
-	return r, err
-}
-
-// startExtract begins to write an extract. It outlasts the task, until [Worker.releaseInput] stops it.
-func (w *Worker) startExtract(ctx context.Context, t *taskRun, path string) (*growingExtract, error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, err
-	}
+// startExtract begins to write an extract. It outlasts ctx, until it is abandoned.
+func startExtract(ctx context.Context, from input.Source, path string, disk input.Disk) (*growingExtract, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	x := &growingExtract{path: path, stop: stop, done: make(chan struct{}), grown: make(chan struct{})}
-	src := w.cfg.Arriving.Open(ctx, t.upload, t.upload.Early.Tail, state.WholeInput)
+	src := from.Unlinked(ctx)
 	go func() {
 		defer close(x.done)
 		defer src.Close()
-		err := errors.Join(extractTo(growth{f, x, w.cfg.Blobs.Reserve}, &inputReader{ctx, src, func(int) {}}, src.Size()), f.Close())
+		err := errors.Join(extractTo(growth{f, x, disk.Reserve}, src, from.Size()), f.Close())
 		if err == nil {
 			err = io.EOF
 		} else if errors.Is(err, io.EOF) {

@@ -7,7 +7,18 @@ import (
 	"sync"
 
 	"malla/cluster/state"
+	"malla/node/convert/plan"
 )
+
+// slots holds the places in which a node runs encoders.
+type slots struct {
+	queues    taskQueues
+	followers chan struct{} // holds a value for each encoder that follows an upload
+}
+
+func newSlots(n int) *slots {
+	return &slots{newTaskQueues(n), make(chan struct{}, max(plan.MaxFollowers, n))}
+}
 
 // taskQueues limits the number of concurrent converters on this node. Each queue has its own slots, so
 // that a song never waits for a video.

@@ -95,21 +95,24 @@ func TestQueueHasNoHoleAfterACancel(t *testing.T) {
 
 func TestQueuesLimitTheTasksThatFollowUploadsApart(t *testing.T) {
 	w := New(Config{Slots: 1})
-	piece := &taskRun{task: state.Task{Kind: state.AudioPiece, Cost: 1000}, upload: &state.Upload{}}
+	arriving := func(k state.Task) arrivingSource {
+		return arrivingSource{completeSource: &completeSource{t: &taskRun{task: k}}}
+	}
+	piece := arriving(state.Task{Kind: state.AudioPiece, Cost: 1000})
 	var leave func()
 	for i := range plan.MaxFollowers {
 		var err error
-		if leave, err = w.acquire(t.Context(), piece); err != nil {
+		if leave, err = piece.acquire(t.Context(), w.slots); err != nil {
 			t.Fatalf("piece %d: %v", i, err)
 		}
 	}
-	if _, err := w.acquire(t.Context(), piece); err != errAwaitsUpload {
+	if _, err := piece.acquire(t.Context(), w.slots); err != errAwaitsUpload {
 		t.Errorf("got %v for one more, want %v", err, errAwaitsUpload)
 	}
 	leave()
-	for _, next := range []*taskRun{piece, {task: state.Task{Kind: state.Segment}, upload: piece.upload}} {
-		if _, err := w.acquire(t.Context(), next); err != nil {
-			t.Errorf("%s: got %v, want a place", next.task.Kind, err)
+	for _, next := range []arrivingSource{piece, arriving(state.Task{Kind: state.Segment})} {
+		if _, err := next.acquire(t.Context(), w.slots); err != nil {
+			t.Errorf("%s: got %v, want a place", next.t.task.Kind, err)
 		}
 	}
 }

@@ -12,10 +12,8 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 )
-
-// errStoreOutput marks the errors of storing an output.
-var errStoreOutput = errors.New("store output")
 
 // lacksBytes reports whether err means that stored data could not be read or written.
 func lacksBytes(err error) bool {
@@ -54,7 +52,7 @@ func failureCode(err error) state.FailureCode {
 		return cmp.Or(ffmpegCodes[told.Kind], state.FailedCrashed)
 	case fromFFmpeg:
 		return cmp.Or(ffmpegCodes[told.Kind], state.FailedOther)
-	case errors.Is(err, errInputChanged):
+	case errors.Is(err, input.ErrChanged):
 		return state.FailedInputChanged
 	case errors.Is(err, state.ErrFull):
 		return state.FailedQuota

@@ -13,6 +13,7 @@ import (
 	"malla/node/convert"
 	"malla/node/convert/note"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 )
 
 // retryProposal is the delay before a report is proposed again while the mesh has no leader or is
@@ -37,7 +38,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	for _, s := range made.report.Scenes {
 		scenes = append(scenes, state.Scene(s))
 	}
-	if t.lent { // the mesh learns no costs from what a helper claims
+	if !t.encoder.isMember() { // the mesh learns no costs from what a helper claims
 		made.units = 0
 	}
 	err := w.report(ctx, state.FinishTask{
@@ -60,25 +61,28 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})
 	switch {
-	case err == nil && (t.task.Kind.Measures() || t.local):
-		return // it stored nothing
+	case err == nil && t.task.Kind.Measures(): // it stored nothing
 	case err == nil:
+		t.output.release(ctx)
 	case errors.Is(err, state.ErrStale) || errors.Is(err, state.ErrNotFound):
-		w.discard(ctx, t.output)
+		t.output.discard(ctx)
 		log.InfoContext(ctx, "task's result is no longer needed", "err", err)
-		return
 	case refused(err):
-		w.discard(ctx, t.output)
+		t.output.discard(ctx)
 		w.fail(ctx, t, err) // otherwise the task would seem to run forever
 		log.ErrorContext(ctx, "task's result was refused", "err", err)
-		return
 	default:
 		// It may have been committed anyway, so the bytes stay until they expire.
 		log.WarnContext(ctx, "task's report was not confirmed", "err", err)
-		return
 	}
-	if err := w.cfg.Intake.Forget(t.output); err != nil {
-		log.WarnContext(ctx, "cannot release the upload of a task's output", "err", err)
+}
+
+// handBack ends an attempt that has failed during the upload of its input. It does not count, and the task waits for the
+// whole input.
+func (w *Worker) handBack(ctx context.Context, t *taskRun) {
+	release := state.Release{Task: t.task.ID, Attempt: t.number, Cause: state.Moved, Reason: state.AwaitedUpload}
+	if err := w.report(ctx, state.ReleaseTasks{Releases: []state.Release{release}, At: w.cfg.Now().UTC()}); err != nil {
+		w.log.InfoContext(ctx, "task's report was not accepted", "task", t.task.ID, "attempt", t.number, "err", err)
 	}
 }
 
@@ -132,11 +136,6 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 	var refusal *state.Error
 	err = blobs.DiskError(err)
 	switch {
-	case t.local && (errors.Is(err, blobs.ErrFull) || errors.As(err, &told) && told.Kind == ffmpeg.DiskFull && !t.lent): // there is no other node to try
-		c.Reason, c.Final = "there is no free space left in your cache directory: free some, or set XDG_CACHE_HOME", true
-		if t.outDir != "" {
-			c.Reason = "there is no free space left at the destination: free some"
-		}
 	case errors.As(err, &told):
 		own := w.evidence(t).mayBeNode
 		c.Reason, c.Log, c.Final = told.Error(), told.Log, told.Permanent() && (told.Kind != ffmpeg.Damaged || !own)
@@ -144,7 +143,7 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		if told.Crash() && !own { // two crashes end the job
 			c.Cause = state.Crashed
 		}
-		if t.lent { // only a member may blame the file
+		if !t.encoder.isMember() { // only a member may blame the file
 			c.Cause, c.Final = state.Errored, false
 		}
 		if told.Kind == ffmpeg.Stalled {
@@ -154,8 +153,8 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.Reason = "there is no free space left on the node's disk"
 	case errors.Is(err, blobs.ErrBroken):
 		c.Reason = "the node's disk is failing"
-	case errors.Is(err, errInputChanged):
-		c.Reason, c.Final = "the file was changed, moved or removed during the conversion", t.local
+	case errors.Is(err, input.ErrChanged):
+		c.Reason = "the file was changed, moved or removed during the conversion"
 	case errors.Is(err, errNoFFmpeg):
 		c.Reason = errNoFFmpeg.Error()
 	case errors.Is(err, errTooOld):
@@ -169,10 +168,8 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.Reason = w.whyNoBytes(t, err)
 	case errors.Is(err, fs.ErrPermission):
 		c.Reason = "malla may not write to its data directory on this node: check the permissions"
-		if t.local {
-			c.Reason = "malla may not write to the destination or to your cache directory: check the permissions"
-		}
 	}
+	t.output.explain(&c, err)
 	if w.cfg.State.View().Level() >= state.PreserveLevel {
 		c.Code = failureCode(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"malla/blobs"
 	"malla/node/convert/encode"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -30,7 +31,7 @@ func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	}
 	// Not every system shows which holes were read.
 	suspectsHole := lacksInput(err) && t.spans != nil && !t.info.Container.IsMPEG() && len(t.task.Failures(t.job.RetriedAt)) > 0
-	if (errors.Is(err, ErrHole) || suspectsHole) && ctx.Err() == nil {
+	if (errors.Is(err, input.ErrHole) || suspectsHole) && ctx.Err() == nil {
 		log.InfoContext(ctx, "a segment needs more input than expected; reading the whole file", "err", logText(err))
 		t.spans = nil
 		report, out, err = w.fromWhole(ctx, t, index, seg)
@@ -41,9 +42,6 @@ func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	return w.storePart(ctx, t, out, report, t.plan.Video.SegmentUnits(seg))
 }
 
-// ErrHole means that FFmpeg has read a part of the sparse input that was not filled.
-var ErrHole = errors.New("bytes outside the range were read")
-
 // lacksInput reports whether a segment may succeed with more of its input.
 func lacksInput(err error) bool {
 	told, ok := errors.AsType[*ffmpeg.Error](err)
@@ -52,7 +50,7 @@ func lacksInput(err error) bool {
 
 // fromWhole encodes a segment from the whole input.
 func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
-	in, err := w.input(ctx, t)
+	in, err := t.source.whole(ctx)
 	if err != nil {
 		return encode.Report{}, "", err
 	}
@@ -60,32 +58,39 @@ func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, s
 }
 
 // fromPart encodes a segment from only the bytes that it should need, unless this node has or
-// needs the whole input anyway. If anything else was read, the error is ErrHole.
+// needs the whole input anyway. If anything else was read, the error is [input.ErrHole].
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
 	blob := t.job.Input.Content.Blob
 	needs := t.plan.SegmentSpans(index, seg)
 	needsAll := blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size})
-	hasAll := needsAll || w.link(t) || t.plan.Video.BurnsEmbeddedText() || w.inputs.kept(t.job.ID)
-	if t.spans = needs; needsAll || hasAll && !t.lent {
+	shared := t.plan.Video.BurnsEmbeddedText() || w.inputs.kept(t.job.ID)
+	hasAll := needsAll || shared || t.source.isServed(ctx)
+	getsAll := needsAll || (hasAll && t.encoder.isMember()) // a helper fetches only its spans
+	t.spans = needs
+	if getsAll {
 		t.spans = nil
 	}
 	if hasAll {
 		return w.fromWhole(ctx, t, index, seg)
 	}
-	in, err := w.fetchSpans(ctx, t, needs)
+
+	in, err := t.source.spans(ctx, needs)
 	if err != nil {
-		return encode.Report{}, "", fmt.Errorf("read input %s: %w", blob.Ref.Short(), err)
-	}
-	defer in.remove()
-	if index, err = t.refine(ctx, in.paths, index, seg); err != nil {
 		return encode.Report{}, "", err
 	}
-	report, out, err := w.encode(ctx, t, index, seg, in.paths...)
-	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
-	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.sought() || err == nil && index.Loose && report.Log != "") {
-		return report, out, errors.Join(ErrHole, err)
+	defer in.Close()
+	if index, err = t.source.refine(ctx, in, index, seg); err != nil {
+		return encode.Report{}, "", err
 	}
-	return report, out, err
+
+	report, out, err := w.encode(ctx, t, index, seg, in.Paths...)
+	switch {
+	case t.info.Container.IsMPEG(): // FFmpeg reads only an extract
+		return report, out, in.CheckUnchanged(err)
+	case err == nil && index.Loose && report.Log != "": // with such an index, errors are just logged
+		err = input.ErrHole
+	}
+	return report, out, in.Check(err)
 }
 
 // encode runs the encoder on one segment of the input.
@@ -100,10 +105,7 @@ func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg 
 			return encode.Report{}, err
 		}
 		p.Request, p.Threads = t.plan.Request, w.threads(t)
-		if t.lent {
-			return w.helper.Encoder.Segment(ctx, w.loan(t), p, index, seg, progress)
-		}
-		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
+		return t.encoder.segment(ctx, p, index, seg, progress)
 	})
 	return report, p.Output, err
 }

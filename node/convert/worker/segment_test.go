@@ -14,15 +14,18 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
+	"malla/node/input/sparse"
 	"malla/node/media"
-	"malla/node/sparse"
 )
 
 // largeFilmSize leaves holes that are longer than any readahead.
 const largeFilmSize = 1 << 30
 
-// A largeFilm adds an input of ones to a mesh, under the zero Ref. A whole copy of it is one byte long.
-type largeFilm struct{ *mesh }
+// A largeFilm adds an input of ones to a mesh, under the zero Ref. Its whole file is one byte long.
+type largeFilm struct {
+	*mesh
+	encoded *bool
+}
 
 func (largeFilm) ReadAt(p []byte, _ int64) (int, error) {
 	for i := range p {
@@ -41,8 +44,9 @@ func (f largeFilm) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error
 	}{io.NewSectionReader(f, 0, largeFilmSize), io.NopCloser(nil)}, nil
 }
 
-func (largeFilm) FillFiles(_ context.Context, _ blobs.Ref, path string, _ int) ([]string, error) {
-	return []string{path}, os.WriteFile(path, []byte{1}, 0o600)
+// LinkServed finds the whole film on this machine once its spans were read, so that the test copies no gigabyte.
+func (f largeFilm) LinkServed(_ blobs.Ref, path string) bool {
+	return *f.encoded && os.WriteFile(path, []byte{1}, 0o600) == nil
 }
 
 // byteAt returns a byte of a file, or 0 after its end.
@@ -74,8 +78,9 @@ func encodeOfLargeFilm(t *testing.T, inspect func(input string)) (sizes []int64)
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := newMesh(t)
+	m, encoded := newMesh(t), false
 	m.encode = func(p encode.Task) error {
+		encoded = true
 		inspect(p.Input)
 		st, err := os.Stat(p.Input)
 		if err == nil {
@@ -85,13 +90,15 @@ func encodeOfLargeFilm(t *testing.T, inspect func(input string)) (sizes []int64)
 	}
 	w, stop := m.start()
 	stop()
-	w.cfg.Blobs = largeFilm{m}
+	w.cfg.Blobs = largeFilm{m, &encoded}
 	run := &taskRun{task: state.Task{Kind: state.Segment, From: 40, To: 60}, dir: t.TempDir()}
 	run.info.Container = media.MOV // in which the first frame need not be a keyframe
 	run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 720, Height: 576, Interlaced: true}}
 	run.plan = plan.New(spec.Request{}, run.info)
 	run.asked = run.plan
 	run.job.Input.Content = &state.Content{Blob: blobs.Blob{Size: largeFilmSize}, Index: m.keep(index)}
+	run.source, run.encoder, run.output = w.sourceOf(m.View(), run), ownEncoder{w}, w.outputOf(run)
+	defer run.source.end()
 	made, err := w.segment(t.Context(), run)
 	if got := string(m.kept[made.content.Blob.Ref]); err != nil || got != "[40-60]" || made.units != 20*720*576 {
 		t.Fatalf("got %q with %d units, %v, want [40-60] with the pixels of 20 frames", got, made.units, err)

@@ -2,20 +2,20 @@ package worker
 
 import "malla/cluster/state"
 
-// spaceNeeded estimates the bytes that an attempt writes to its scratch folder. Inputs that tasks share are reserved
-// when they are fetched, and so are stored outputs.
+// spaceNeeded estimates the bytes that an attempt writes to its scratch folder. Inputs are reserved when they are
+// fetched, and so are stored outputs.
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
 	output := min(size, 2*t.plan.GuessBytes()) // a guess can be off by half
 	switch k := &t.task; {
-	case k.Kind == state.Extract, t.local && k.Kind.Completes(): // the planner has checked the destination
+	case k.Kind == state.Extract:
 		return 0
 	case k.Kind == state.Assembly:
 		parts := int64(0)
 		for _, part := range w.finished(t, state.Segment, state.Audio) {
 			parts += part.Output.Blob.Size
 		}
-		return 2 * parts
+		return parts // they reserve their own space
 	case k.Kind == state.AudioPiece, k.Kind == state.Audio:
 		return min(size, 2*t.plan.GuessAudioBytes()) / int64(w.count(t, k.Kind))
 	case k.To == 0 && k.Kind != state.Segment:
@@ -27,10 +27,10 @@ func (w *Worker) spaceNeeded(t *taskRun) int64 {
 			frames = max(frames, k.To)
 		}
 	}
-	if t.local {
-		size = 0
+	if t.info.Container.IsMPEG() { // the encoder copies the packets of the segment
+		output += size
 	}
-	return int64(float64(t.task.To-t.task.From)/float64(frames)*float64(size+output)) + 8<<20
+	return int64(float64(t.task.To-t.task.From)/float64(frames)*float64(output)) + 8<<20
 }
 
 // count returns how many tasks of a kind the job has.

@@ -129,11 +129,13 @@ func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
 // encodeSample encodes a sample like a segment, which needs little of the input, or else by its time.
 func (w *Worker) encodeSample(ctx context.Context, t *taskRun) (made taskOutput, err error) {
 	if t.task.To > t.task.From {
-		if made, err = w.segment(ctx, t); t.lent || !errors.Is(err, ffmpeg.ErrStarved) && !errors.Is(err, ffmpeg.ErrMismatch) {
+		made, err = w.segment(ctx, t)
+		uncuttable := errors.Is(err, ffmpeg.ErrStarved) || errors.Is(err, ffmpeg.ErrMismatch)
+		if !uncuttable || !t.encoder.isMember() {
 			return made, err
 		}
 	}
-	in, err := w.input(ctx, t)
+	in, err := t.source.whole(ctx)
 	if err == nil {
 		err = w.loadBurnText(ctx, t)
 	}
@@ -154,7 +156,7 @@ func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err
 	if _, ok := t.info.Audio(); !ok {
 		return made, nil
 	}
-	in, err := w.input(ctx, t)
+	in, err := t.source.whole(ctx)
 	if err != nil {
 		return made, err
 	}

@@ -8,10 +8,7 @@ import (
 // threads returns the threads of a task's encoder. A segment usually has one, and a whole conversion has all. If
 // memory is short, the leader assigns fewer segments, and these share the processors.
 func (w *Worker) threads(t *taskRun) int {
-	threads := w.cfg.Threads
-	if t.lent {
-		threads = w.helper.Threads
-	}
+	threads := t.encoder.threads()
 	if encodesPart(&t.task) {
 		threads = w.segmentThreads(t)
 	}

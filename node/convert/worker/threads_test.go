@@ -32,7 +32,7 @@ func TestThreadsFillTheProcessorsWithinTheMemory(t *testing.T) {
 		}
 		w := New(Config{Node: "n1", State: m.state, Slots: 24, Threads: 24, Memory: func() (uint64, uint64) { return 0, uint64(row.gigabytes) * 1e9 }})
 		task, _ := m.View().Task("0")
-		if got := w.threads(&taskRun{task: task, plan: planned, info: info}); got < row.least || got > row.most {
+		if got := w.threads(&taskRun{encoder: ownEncoder{w}, task: task, plan: planned, info: info}); got < row.least || got > row.most {
 			t.Errorf("%+v: got %d threads", row, got)
 		}
 	}
@@ -53,7 +53,7 @@ func TestThreadsUseIdleSlotsForAFilmThatArrivesSlowly(t *testing.T) {
 			}
 		}
 		w := New(Config{Node: "n1", State: m.state, Slots: 16, Threads: 16})
-		if got := w.threads(&taskRun{task: state.Task{Kind: state.Segment, Awaits: row.awaits}}); got != row.want {
+		if got := w.threads(&taskRun{encoder: ownEncoder{w}, task: state.Task{Kind: state.Segment, Awaits: row.awaits}}); got != row.want {
 			t.Errorf("%+v: got %d threads", row, got)
 		}
 	}

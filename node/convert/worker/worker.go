@@ -21,11 +21,12 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/arriving"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
+	"malla/node/input"
+	"malla/node/input/arriving"
 	"malla/node/media"
 )
 
@@ -34,11 +35,12 @@ type Config struct {
 	Node     state.NodeID
 	State    States
 	Proposer Proposer
-	Blobs    Blobs
+	Blobs    input.Blobs
 	Intake   BlobWriter
 	Arriving arriving.Uploads
 	Local    LocalFiles                                 // nil unless the node runs for one command
 	FFmpeg   Converter                                  // nil if this node has no FFmpeg; its tasks are then handed back
+	Judge    Judge                                      // of results that may replace their input
 	Describe func(blobs.Blob, media.Info) state.Content // converts a probe result to the form stored in the state
 	Recall   func(state.Content) media.Info             // the inverse of Describe
 	Scratch  string                                     // directory for temporary files; emptied at start
@@ -59,26 +61,6 @@ type States interface {
 // Proposer appends commands to the replicated log.
 type Proposer interface {
 	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
-// Blobs provides the input of a task, and disk space for its files.
-type Blobs interface {
-	// Reserve reserves n bytes on this node's disk until release is called, or returns
-	// blobs.ErrFull.
-	Reserve(n int64) (release func(), err error)
-	// Fill creates a file with the blob's bytes at path.
-	Fill(ctx context.Context, ref blobs.Ref, path string) error
-	// FillFiles creates up to most files, starting with path, whose concatenation is the blob. The
-	// files must not be modified.
-	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
-	// LinkServed creates path as a link to the blob, if that is an unchanged file that this node serves.
-	LinkServed(ref blobs.Ref, path string) bool
-	// Chunks returns the refs of the blob's chunks, and then that of its manifest.
-	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
-	// LinkChunk creates path as a hard link to a chunk of the blob, which it fetches if necessary.
-	LinkChunk(ctx context.Context, blob, chunk blobs.Ref, path string) error
-	// Open opens the blob for random access.
-	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
 
 // BlobWriter stores the output of tasks.
@@ -134,7 +116,7 @@ type running struct {
 	outlook  Outlook
 	dir      string       // scratch folder; "" until it is created
 	outDir   string       // of its output; "" if that is dir
-	shared   string       // folder of its [wholeInput], if it uses one
+	shared   string       // folder of its [sharedInput], if it uses one
 	moved    atomic.Int64 // bytes read, written and stored so far
 	size     int64        // of the files in its folders
 	written  time.Time    // latest change of a file in its folders
@@ -144,12 +126,9 @@ type running struct {
 type Worker struct {
 	cfg     Config
 	log     *slog.Logger
-	queues  taskQueues
+	slots   *slots
 	budgets cpuBudgets
-
-	followers chan struct{} // holds a value for each converter that follows an upload
-
-	inputs wholeInputs
+	inputs  *sharedInputs
 
 	// These are nil unless the worker runs the tasks of a helper.
 	helper *Helper
@@ -162,8 +141,8 @@ type Worker struct {
 
 // New returns a Worker that does nothing until Run is called.
 func New(cfg Config) *Worker {
-	return &Worker{cfg: cfg, log: cfg.Logger, queues: newTaskQueues(cfg.Slots), running: map[attempt]*running{},
-		followers: make(chan struct{}, max(plan.MaxFollowers, cfg.Slots)), inputs: wholeInputs{byJob: map[state.JobID]*wholeInput{}}}
+	inputs := &sharedInputs{state: cfg.State, scratch: cfg.Scratch, log: cfg.Logger, byJob: map[state.JobID]*sharedInput{}}
+	return &Worker{cfg: cfg, log: cfg.Logger, slots: newSlots(cfg.Slots), inputs: inputs, running: map[attempt]*running{}}
 }
 
 // Run runs the tasks assigned to this node until ctx ends, and returns once every attempt has
@@ -182,7 +161,7 @@ func (w *Worker) Run(ctx context.Context) error {
 			mine[attempt{t.ID, t.Attempt}] = true
 		}
 		w.stopOthers(mine)
-		w.dropUnusedInputs(view)
+		w.inputs.dropUnused(view)
 		for a := range done {
 			if !mine[a] {
 				delete(done, a)

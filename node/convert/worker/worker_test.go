@@ -178,23 +178,6 @@ func (m *mesh) Sound(context.Context, encode.Task, plan.SoundPiece, func(ffmpeg.
 
 func (m *mesh) Reserve(int64) (func(), error) { return func() {}, nil }
 
-func (m *mesh) Fill(_ context.Context, ref blobs.Ref, path string) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	data, there := m.kept[ref]
-	if time.Now().Before(m.away[ref]) {
-		return fmt.Errorf("%w: no answer", blobs.ErrUnavailable)
-	}
-	if !there {
-		return blobs.ErrNotFound
-	}
-	return os.WriteFile(path, data, 0o600)
-}
-
-func (m *mesh) FillFiles(ctx context.Context, ref blobs.Ref, path string, _ int) ([]string, error) {
-	return []string{path}, m.Fill(ctx, ref, path)
-}
-
 // keep makes bytes a blob of the mesh.
 func (m *mesh) keep(data []byte) blobs.Blob {
 	m.mu.Lock()
@@ -210,7 +193,11 @@ func (m *mesh) Open(_ context.Context, ref blobs.Ref) (blobs.Reader, error) {
 	if time.Now().Before(m.away[ref]) {
 		return nil, fmt.Errorf("%w: no answer", blobs.ErrUnavailable)
 	}
-	return memory{bytes.NewReader(m.kept[ref])}, nil
+	data, there := m.kept[ref]
+	if !there {
+		return nil, blobs.ErrNotFound
+	}
+	return memory{bytes.NewReader(data)}, nil
 }
 
 // memory is a blob in memory.

@@ -16,8 +16,8 @@ import (
 	"malla/node/convert/worker"
 	"malla/node/ffmpeg"
 	"malla/node/helper/wire"
+	"malla/node/input"
 	"malla/node/media"
-	"malla/node/sparse"
 )
 
 // remote implements [worker.Remote] for a session.
@@ -74,7 +74,7 @@ func (r remote) Segment(
 	o.MaxBytes = maxVideoBytes(p, p.Video.SegmentUnits(s))
 	report, err := r.run(ctx, l, t, o)
 	if err == nil && l.Spans != nil && x.Loose && !t.Info.Container.IsMPEG() && report.Log != "" { // as for a segment of this node
-		return report, worker.ErrHole
+		return report, input.ErrHole
 	}
 	if err != nil || t.Trial {
 		return report, err
@@ -121,17 +121,17 @@ func digest(data []byte) string { return fmt.Sprintf("%.16x", sha256.Sum256(data
 
 // run completes an order, and waits until the helper has returned its result. The output is then at t.Output.
 func (r remote) run(ctx context.Context, l worker.Loan, t encode.Task, o *order) (report encode.Report, err error) {
-	input, err := ffmpeg.OpenMultiFile(ctx, t.Paths())
+	file, err := ffmpeg.OpenMultiFile(ctx, t.Paths())
 	if err != nil {
 		return report, err
 	}
-	defer input.Close()
+	defer file.Close()
 	if o.Request, err = t.Request.Portable(); err != nil {
 		return report, err
 	}
 	o.Info, o.Created, o.Input, o.LongLeadIn, o.Score, o.Replaces = t.Info, t.Info.Created, digest([]byte(l.Job)), t.Findings.LongLeadIn, t.Score, t.Replaces
-	if o.Spans = sparse.Align(l.Spans, input.Size); l.Spans == nil {
-		o.Spans = []media.Span{{To: input.Size}}
+	if o.Spans = input.Align(l.Spans, file.Size); l.Spans == nil {
+		o.Spans = []media.Span{{To: file.Size}}
 	}
 	o.Attempt = wire.Attempt{Task: l.Task, Number: l.Attempt}
 	work, err := json.Marshal([]any{o.Attempt, o.Order})
@@ -139,7 +139,7 @@ func (r remote) run(ctx context.Context, l worker.Loan, t encode.Task, o *order)
 		return report, err
 	}
 	o.Key, o.Ticket, o.Threads, o.Urgency = digest(work), rand.Text(), t.Threads, t.Urgency
-	o.input, o.moved, o.deliveries, o.ended = input, l.Moved, make(chan delivery), make(chan struct{})
+	o.input, o.moved, o.deliveries, o.ended = file, l.Moved, make(chan delivery), make(chan struct{})
 	defer close(o.ended)
 	defer r.session.list(o)()
 	defer func() {
@@ -166,7 +166,7 @@ var errIncomplete = errors.New("the output did not arrive completely")
 func (r remote) take(ctx context.Context, o *order, d delivery, path string) (encode.Report, error) {
 	report, err := d.Report(o.MaxBytes)
 	if d.Hole {
-		return report, errors.Join(worker.ErrHole, err)
+		return report, errors.Join(input.ErrHole, err)
 	}
 	if err != nil || o.Measures {
 		return report, err

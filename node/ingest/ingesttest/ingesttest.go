@@ -3,6 +3,7 @@ package ingesttest
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"io"
 	"os"
@@ -53,7 +54,8 @@ func (m *Mesh) Open(_ context.Context, ref blobs.Ref) (blobs.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &file{f, m}, nil
+	size, err := f.Seek(0, io.SeekEnd)
+	return &file{io.NewSectionReader(f, 0, size), f, m}, err
 }
 
 // Write keeps bytes as a file of their own.
@@ -71,8 +73,13 @@ func (m *Mesh) Write(_ context.Context, id string, from io.Reader, limit int64) 
 
 func (m *Mesh) Forget(string) error { return nil }
 
-func (m *Mesh) FillFiles(context.Context, blobs.Ref, string, int) ([]string, error) {
-	return nil, errors.New("nobody cuts songs here")
+// Chunks fails, as do links on a disk that has none.
+func (*Mesh) Chunks(context.Context, blobs.Blob) ([]blobs.Ref, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*Mesh) LinkChunk(context.Context, blobs.Ref, blobs.Ref, string) error {
+	return errors.ErrUnsupported
 }
 
 func (*Mesh) LinkServed(blobs.Ref, string) bool { return false }
@@ -86,22 +93,15 @@ func (m *Mesh) Reserve(int64) (func(), error) {
 }
 
 type file struct {
-	*os.File
+	*io.SectionReader
+	io.Closer
 	mesh *Mesh
 }
 
 func (f *file) Read(p []byte) (int, error) {
-	n, err := f.File.Read(p)
+	n, err := f.SectionReader.Read(p)
 	f.mesh.BytesRead += int64(n)
 	return n, err
-}
-
-func (f *file) Size() int64 {
-	info, err := f.Stat()
-	if err != nil {
-		return 0
-	}
-	return info.Size()
 }
 
 // Blob makes a file readable as a blob.
@@ -134,4 +134,21 @@ func Film(t *testing.T, name string, args ...string) string {
 // Song makes a short sound in a file of that name.
 func Song(t *testing.T, name string) string {
 	return ffmpegtest.Make(t, name, "-f", "lavfi", "-i", "sine=d=1")
+}
+
+// Padded is like [Mesh.Blob] for an MP4 file with zeros behind it, up to that size. They take no space.
+func (m *Mesh) Padded(path string, size int64) blobs.Blob {
+	m.t.Helper()
+	data, err := os.ReadFile(path)
+	data = binary.BigEndian.AppendUint64(append(data, "\x00\x00\x00\x01free"...), uint64(size)-uint64(len(data)))
+	path = filepath.Join(m.t.TempDir(), "padded")
+	if err := errors.Join(err, os.WriteFile(path, data, 0o600)); err != nil {
+		m.t.Fatal(err)
+	}
+	blob := m.Blob(path)
+	if err := os.Truncate(path, size); err != nil {
+		m.t.Fatal(err)
+	}
+	blob.Size = size
+	return blob
 }

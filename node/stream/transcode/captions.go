@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -37,11 +36,9 @@ func (t *Transcoder) Captions(ctx context.Context, v ffmpeg.InputFile) (map[int]
 
 func cueSourceOf(v ffmpeg.InputFile) subtitles.Source {
 	guards, source := v.Input(ffmpeg.MediaAndTextDecoders)
-	s := subtitles.Source{Dir: v.Dir, Input: append(guards, "-i", source), Info: v.Info, Tracks: v.Info.TextTracks(), Urgency: ffmpeg.Watched}
-	for _, name := range v.Files {
-		s.Paths = append(s.Paths, filepath.Join(v.Dir, name))
+	return subtitles.Source{
+		Dir: v.Dir, Paths: v.Paths(), Input: append(guards, "-i", source), Info: v.Info, Tracks: v.Info.TextTracks(), Urgency: ffmpeg.Watched,
 	}
-	return s
 }
 
 // Chapters reads the chapters of the file at the absolute path. The file may be sparse, with only

@@ -20,7 +20,7 @@ func TestReadingAheadIsNotGoingThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if err := f.Fill(src, media.Span{To: filled}); err != nil {
+	if err := f.Fill(rangesOf(src), media.Span{To: filled}); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.file.Sync(); err != nil {

@@ -1,4 +1,4 @@
-package ingest
+package probe
 
 import (
 	"bytes"
@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"log/slog"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -15,10 +16,46 @@ import (
 	"strings"
 	"testing"
 
+	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/ingest/ingesttest"
 	"malla/node/nodetest/mediacache"
 	"malla/node/nodetest/suite"
 )
+
+// A rig is a prober with real FFmpeg.
+type rig struct {
+	*Prober
+	*ingesttest.Mesh
+	ff *ffmpeg.Runner
+}
+
+func newRig(t *testing.T) *rig {
+	t.Helper()
+	m, ff := ingesttest.New(t), ffmpegtest.Runner(t)
+	p, err := New(Config{State: m, Proposer: m, Blobs: m, Intake: m, FFmpeg: ff, Scratch: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &rig{p, m, ff}
+}
+
+// add examines a blob, and makes it an item.
+func (r *rig) add(t *testing.T, blob blobs.Blob) state.Media {
+	t.Helper()
+	content, _, err := r.Examine(t.Context(), blob, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	id := blob.Ref.Short()
+	if _, err := r.Propose(t.Context(), state.AddMedia{ID: state.MediaID(id), Owner: "u1", Name: id, Content: content.ForLevel(r.View().Level())}); err != nil {
+		t.Fatal(err)
+	}
+	item, _ := r.View().Media(state.MediaID(id))
+	return item
+}
 
 // ffmpegs runs ffmpeg in a folder.
 func ffmpegs(t *testing.T, dir, args string, more ...string) {
@@ -130,10 +167,7 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	item, _, err := r.Import(t.Context(), "u1", filepath.Base(path), blob, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	item := r.add(t, blob)
 	read, content := r.BytesRead, item.Content
 	content.Index = state.Content{}.Index
 	got, _ := json.Marshal(content)

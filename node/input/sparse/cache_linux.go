@@ -37,7 +37,7 @@ func cached(f *os.File, span media.Span) []media.Span {
 			}
 		}
 	}
-	return mergeSpans(all)
+	return media.JoinSpans(all, span.To)
 }
 
 // readahead returns how many bytes the kernel reads ahead on the file's device.

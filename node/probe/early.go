@@ -1,4 +1,4 @@
-package ingest
+package probe
 
 import (
 	"bytes"
@@ -12,7 +12,8 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/arriving"
+	"malla/node/input"
+	"malla/node/input/arriving"
 	"malla/node/media"
 	"malla/node/media/matroska"
 )
@@ -28,21 +29,22 @@ var errNotEarly = state.Errorf(state.Conflict, "this file has no index at its st
 
 // BeginEarly describes a film from the start of its upload and from tail, its last bytes, so that jobs can begin on
 // it. It waits for that start. If tail is too short, it returns how many bytes it should have; otherwise 0.
-func (l *Importer) BeginEarly(ctx context.Context, u state.Upload, name string, tail io.Reader) (longer int64, err error) {
-	if l.cfg.FFmpeg == nil {
+func (p *Prober) BeginEarly(ctx context.Context, u state.Upload, name string, tail io.Reader) (longer int64, err error) {
+	if p.cfg.FFmpeg == nil {
 		return 0, errNoFFmpeg
 	}
 	ctx = blobs.Temporary(ctx, true)
 	early, id, size := state.EarlyInput{Name: name}, rand.Text(), u.Resumable.Length
-	if early.Tail, err = l.cfg.Intake.Write(ctx, id, tail, min(maxTail, size)); err != nil {
+	if early.Tail, err = p.cfg.Intake.Write(ctx, id, tail, min(maxTail, size)); err != nil {
 		return 0, err
 	}
-	defer l.forget(id)
+	defer p.Forget(id)
 	blob := blobs.Provisional(slices.Concat([]byte(u.ID), early.Tail.Ref[:]), size)
-	info, x, err := l.describeEarly(ctx, blob, l.cfg.Arriving.Open(ctx, &u, early.Tail, min(size/2, maxHead)))
+	info, x, err := p.describeEarly(ctx, input.Arriving(p.cfg.Blobs, p.cfg.Arriving, &u, early.Tail, min(size/2, maxHead)), size)
 	if missing, ok := errors.AsType[*arriving.MissingError](err); ok {
 		const step = 1 << 20
-		if longer = size - (missing.Offset-step)/step*step; longer <= min(maxTail, size/2) {
+		longer = size - (missing.Offset-step)/step*step
+		if longer <= min(maxTail, size/2) {
 			return longer, nil
 		}
 		err = errNotEarly
@@ -54,38 +56,39 @@ func (l *Importer) BeginEarly(ctx context.Context, u state.Upload, name string, 
 		return 0, err
 	}
 	early.Content = Describe(blob, info)
-	if early.Content.Index, id, err = l.storeIndex(ctx, x); err != nil {
+	if early.Content.Index, id, err = p.storeIndex(ctx, x); err != nil {
 		return 0, err
 	}
-	defer l.forget(id)
-	made, err := l.cfg.Proposer.Propose(ctx, state.SetEarlyInput{Upload: u.ID, Owner: u.Owner, EarlyInput: early})
+	defer p.Forget(id)
+	made, err := p.cfg.Proposer.Propose(ctx, state.SetEarlyInput{Upload: u.ID, Owner: u.Owner, EarlyInput: early})
 	if err != nil {
 		return 0, err
 	}
-	return 0, l.cfg.State.View().Shows(made)
+	return 0, p.cfg.State.View().Shows(made)
 }
 
-// describeEarly probes and indexes a film without reading its middle. It closes src.
-func (l *Importer) describeEarly(ctx context.Context, blob blobs.Blob, src blobs.Reader) (info media.Info, x media.Index, err error) {
-	s, err := l.openSparse(blob, src)
+// describeEarly probes and indexes a film without reading its middle.
+func (p *Prober) describeEarly(ctx context.Context, from input.Source, size int64) (info media.Info, x media.Index, err error) {
+	f, err := p.openSource(ctx, from, size)
 	if err != nil {
 		return info, x, err
 	}
-	defer s.drop()
-	info, told, err := l.cfg.FFmpeg.Skim(readerAt{src}, blob.Size)
+	defer f.Close()
+	info, told, err := p.cfg.FFmpeg.Skim(f, size)
 	if err != nil {
 		return info, x, UserError(err)
 	}
 	if !told {
-		if info, err = l.probe(ctx, s, blob); err != nil {
+		if info, err = p.probe(ctx, f); err != nil {
 			return info, x, err
 		}
 	}
+
 	ok := info.Kind == media.Video
-	if ok && s.indexed {
-		x, err = l.buildIndex(ctx, s, info)
+	if ok && f.indexed {
+		x, err = p.buildIndex(ctx, f, info)
 	} else if ok {
-		x, ok, err = matroska.CueIndex(readerAt{src}, info)
+		x, ok, err = matroska.CueIndex(f, info)
 	}
 	if err == nil && (!ok || x.Unfit != "") {
 		err = errNotEarly
@@ -93,23 +96,23 @@ func (l *Importer) describeEarly(ctx context.Context, blob blobs.Blob, src blobs
 	return info, x, err
 }
 
-// confirmEarly returns the provisional blob of an upload whose jobs may keep what they have done, or the zero Ref. It
+// ConfirmEarly returns the provisional blob of an upload whose jobs may keep what they have done, or the zero Ref. It
 // gives content the exact index, which is held under the returned upload id if it is new.
-func (l *Importer) confirmEarly(ctx context.Context, upload string, content *state.Content) (confirmed blobs.Ref, id string) {
-	view := l.cfg.State.View()
+func (p *Prober) ConfirmEarly(ctx context.Context, upload string, content *state.Content) (confirmed blobs.Ref, id string) {
+	view := p.cfg.State.View()
 	u, _ := view.Upload(upload)
 	if len(view.EarlyJobs(&u)) == 0 {
 		return confirmed, ""
 	}
 	guessed := u.Early.Content
-	rough, err := l.readIndex(ctx, &state.Media{Content: guessed})
+	rough, err := p.readIndex(ctx, &state.Media{Content: guessed})
 	var exact media.Index
 	if err == nil && content.Index.Ref.IsZero() {
-		if exact, err = l.indexItem(ctx, &state.Media{Content: *content}); err == nil {
-			content.Index, id, err = l.storeIndex(ctx, exact)
+		if exact, err = p.indexItem(ctx, &state.Media{Content: *content}); err == nil {
+			content.Index, id, err = p.storeIndex(ctx, exact)
 		}
 	} else if err == nil {
-		exact, err = l.readIndex(ctx, &state.Media{Content: *content})
+		exact, err = p.readIndex(ctx, &state.Media{Content: *content})
 	}
 	guessed.Blob, guessed.Index = content.Blob, content.Index
 	switch {
@@ -119,18 +122,18 @@ func (l *Importer) confirmEarly(ctx context.Context, upload string, content *sta
 	case !rough.Approximates(exact) || rough.FileStart != exact.FileStart:
 		err = errors.New("its frames are not where its index says")
 	default:
-		err = l.checkTail(ctx, content.Blob, u.Early.Tail)
+		err = p.checkTail(ctx, content.Blob, u.Early.Tail)
 	}
 	if err != nil {
-		l.cfg.Logger.InfoContext(ctx, "a conversion that began during its upload must start again", "upload", upload, "why", err)
+		p.cfg.Logger.InfoContext(ctx, "a conversion that began during its upload must start again", "upload", upload, "why", err)
 		return confirmed, id
 	}
 	return u.Early.Content.Blob.Ref, id
 }
 
 // checkTail returns an error unless the blob ends with tail.
-func (l *Importer) checkTail(ctx context.Context, blob, tail blobs.Blob) error {
-	r, err := l.cfg.Blobs.Open(ctx, blob.Ref)
+func (p *Prober) checkTail(ctx context.Context, blob, tail blobs.Blob) error {
+	r, err := p.cfg.Blobs.Open(ctx, blob.Ref)
 	if err != nil {
 		return err
 	}

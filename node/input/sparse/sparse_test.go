@@ -73,7 +73,7 @@ func TestHoleReadsAreDetected(t *testing.T) {
 	}
 	defer f.Close()
 	filled := []media.Span{{From: 0, To: 1 << 20}, {From: 2<<20 + 5, To: 4 << 20}, {From: 39 << 20, To: 40 << 20}}
-	if err := f.Fill(src, filled...); err != nil {
+	if err := f.Fill(rangesOf(src), filled...); err != nil {
 		t.Fatal(err)
 	}
 	for _, span := range filled {
@@ -98,7 +98,7 @@ func TestHoleReadsAreDetected(t *testing.T) {
 	if far > 4<<20+f.reach() && !f.Sought() || missed[0].From > far || missed[0].To < far+4096 {
 		t.Errorf("reading a hole at %d counts as reading %v", far, missed)
 	}
-	if err := f.Fill(src, missed...); err != nil {
+	if err := f.Fill(rangesOf(src), missed...); err != nil {
 		t.Fatal(err)
 	}
 	if missed := f.Missed(); len(missed) > 0 || !bytes.Equal(read(t, f.Name(), far, far+4096), data[far:far+4096]) {
@@ -106,18 +106,6 @@ func TestHoleReadsAreDetected(t *testing.T) {
 	}
 }
 
-func TestReadingThroughAFileFillsIt(t *testing.T) {
-	data := numbered(1 << 20)
-	f, err := Create(filepath.Join(t.TempDir(), "part"), int64(len(data)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	got := make([]byte, 1000)
-	if _, err := f.Through(bytes.NewReader(data)).ReadAt(got, 5*page-500); err != nil || !bytes.Equal(got, data[5*page-500:5*page+500]) {
-		t.Errorf("other bytes, or %v", err)
-	}
-	if n := f.Lacks(media.Span{To: int64(len(data))}); n != int64(len(data))-2*page {
-		t.Errorf("%d bytes are holes, want %v", n, int64(len(data))-2*page)
-	}
+func rangesOf(src io.ReaderAt) func(media.Span) (io.Reader, error) {
+	return func(s media.Span) (io.Reader, error) { return io.NewSectionReader(src, s.From, s.To-s.From), nil }
 }

@@ -1,4 +1,4 @@
-package ingest
+package probe
 
 import (
 	"context"
@@ -12,14 +12,14 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/input"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
-	"malla/node/sparse"
 )
 
 // slowProber makes indexes that are ready when the test says so.
 type slowProber struct {
-	Prober
+	Inspector
 	busy  atomic.Int32
 	ready chan struct{}
 }
@@ -45,14 +45,10 @@ func (nowhere) Write(_ context.Context, _ string, r io.Reader, _ int64) (blobs.B
 func (nowhere) Forget(string) error { return nil }
 
 func TestFewIndexesAreMadeAtOnce(t *testing.T) {
-	f, err := sparse.Create(filepath.Join(t.TempDir(), "film"), 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
+	f := &outlined{File: &input.File{Reader: &input.Reader{}, Paths: []string{"film"}}}
 	synctest.Test(t, func(t *testing.T) {
 		prober := &slowProber{ready: make(chan struct{})}
-		l, err := New(Config{State: state.New(), FFmpeg: prober, Intake: nowhere{},
+		p, err := New(Config{State: state.New(), FFmpeg: prober, Intake: nowhere{},
 			Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
@@ -61,7 +57,7 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 		var all sync.WaitGroup
 		for range 3 * indexers {
 			all.Go(func() {
-				if _, _, err := l.index(gone, &probeFile{File: f}, media.Info{}); err != context.Canceled {
+				if _, err := p.buildIndex(gone, f, media.Info{}); err != context.Canceled {
 					t.Errorf("an index that nobody waits for: %v, want %v", err, context.Canceled)
 				}
 			})
@@ -73,7 +69,7 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 		leave()
 		all.Wait()
 		close(prober.ready)
-		if _, id, err := l.index(t.Context(), &probeFile{File: f}, media.Info{}); err != nil || id == "" {
+		if x, err := p.buildIndex(t.Context(), f, media.Info{}); err != nil || x.Unfit == "" {
 			t.Errorf("a place is not given back: %v", err)
 		}
 	})
@@ -90,13 +86,13 @@ func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
 	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:r=5:d=1 film.avi")
-	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.Blob(filepath.Join(dir, "film.avi")), false)
-	if err != nil || !item.Content.Index.Ref.IsZero() {
-		t.Fatalf("got %+v, %v, want a film without an index", item.Content, err)
+	item := r.add(t, r.Blob(filepath.Join(dir, "film.avi")))
+	if !item.Content.Index.Ref.IsZero() {
+		t.Fatalf("got %+v, want a film without an index", item.Content)
 	}
 	r.cfg.Intake = unreachable{}
 	offline, err := r.Index(t.Context(), item)
-	r.cfg.Intake = r
+	r.cfg.Intake = r.Mesh
 	online, _ := r.Index(t.Context(), item)
 	got, _ := offline.MarshalBinary()
 	if want, _ := online.MarshalBinary(); err != nil || string(got) != string(want) {
@@ -108,10 +104,7 @@ func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
 	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=s=64x48:d=6 -c:v mpeg2video -g 15 -bf 2 dvd.mkv")
-	item, _, err := r.Import(t.Context(), "u1", "dvd.mkv", r.Blob(filepath.Join(dir, "dvd.mkv")), false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	item := r.add(t, r.Blob(filepath.Join(dir, "dvd.mkv")))
 	for _, level := range []int{state.DurableLevel, state.FilmLevel} {
 		if _, err := r.cfg.Proposer.Propose(t.Context(), state.RaiseLevel{To: level}); err != nil {
 			t.Fatal(err)
@@ -123,6 +116,25 @@ func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
 		x, err := r.readIndex(t.Context(), &item)
 		if old := level < state.FilmLevel; err != nil || x.Level9 != old || (len(x.Keys) < 10) != old {
 			t.Errorf("level %d: got the stored keyframes %v, %v, want the open ones only at level 10", level, x.Keys, err)
+		}
+	}
+}
+
+func TestIndexOfARecordingIsReplacedAfterTheUpgrade(t *testing.T) {
+	suite.Slow(t)
+	dir, r := t.TempDir(), newRig(t)
+	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:d=6 film.ts")
+	item := r.add(t, r.Blob(filepath.Join(dir, "film.ts")))
+	for _, raise := range []state.RaiseLevel{{To: state.DurableLevel - 1}, {To: state.DurableLevel}} {
+		if _, err := r.Propose(t.Context(), raise); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.indexOf(t.Context(), &item); err != nil {
+			t.Fatal(err)
+		}
+		item, _ = r.View().Media(item.ID)
+		if x, err := r.readIndex(t.Context(), &item); err != nil || x.Loose != (raise.To == state.DurableLevel) {
+			t.Errorf("level %d: got a loose index: %t, %v, want %t", raise.To, x.Loose, err, !x.Loose)
 		}
 	}
 }

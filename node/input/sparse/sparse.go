@@ -3,7 +3,6 @@
 package sparse
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -44,42 +43,35 @@ func (f *File) Close() error { return f.file.Close() }
 func (f *File) Name() string { return f.file.Name() }
 
 // Lacks returns how many bytes of the spans are not filled.
-func (f *File) Lacks(spans ...media.Span) (n int64) {
-	for _, s := range subtractSpans(Align(spans, f.size), f.filled) {
-		n += s.To - s.From
-	}
-	return n
+func (f *File) Lacks(spans ...media.Span) int64 {
+	return media.Length(subtractSpans(Align(spans, f.size), f.filled))
 }
 
-// Fill copies the unfilled parts of the spans from src, which has the complete contents.
-func (f *File) Fill(src io.ReadSeeker, spans ...media.Span) error {
+// Fill copies the unfilled parts of the spans. read returns the bytes of one of them.
+func (f *File) Fill(read func(media.Span) (io.Reader, error), spans ...media.Span) error {
 	wanted := Align(spans, f.size)
 	for _, s := range subtractSpans(wanted, f.filled) {
-		if _, err := src.Seek(s.From, io.SeekStart); err != nil {
-			return err
-		}
-		if _, err := io.CopyN(io.NewOffsetWriter(f.file, s.From), src, s.To-s.From); err != nil {
+		if err := f.copy(read, s); err != nil {
 			return fmt.Errorf("fill bytes %d to %d: %w", s.From, s.To, err)
 		}
 	}
-	f.filled = mergeSpans(append(wanted, f.filled...))
+	f.filled = media.JoinSpans(append(wanted, f.filled...), f.size)
 	return nil
 }
 
-// Through returns a reader of src, the complete contents, that fills the file with whatever is
-// read.
-func (f *File) Through(src io.ReadSeeker) io.ReaderAt { return filler{f, src} }
-
-type filler struct {
-	*File
-	src io.ReadSeeker
-}
-
-func (f filler) ReadAt(p []byte, off int64) (int, error) {
-	if err := f.Fill(f.src, media.Span{From: off, To: off + int64(len(p))}); err != nil {
-		return 0, err
+func (f *File) copy(read func(media.Span) (io.Reader, error), s media.Span) error {
+	from, err := read(s)
+	if err != nil {
+		return err
 	}
-	return f.file.ReadAt(p, off)
+	if _, err := f.file.Seek(s.From, io.SeekStart); err != nil {
+		return err
+	}
+	n, err := io.Copy(f.file, from)
+	if err == nil && n != s.To-s.From {
+		return io.ErrUnexpectedEOF
+	}
+	return err
 }
 
 // Missed lists, in order, the parts of holes that have been read, including the kernel's readahead.
@@ -106,7 +98,7 @@ func (f *File) touched(skipped int64) []media.Span {
 		near[i].To = min(f.size, near[i].To+skipped)
 	}
 	var all []media.Span
-	for _, hole := range subtractSpans([]media.Span{{From: 0, To: f.size}}, mergeSpans(near)) {
+	for _, hole := range subtractSpans([]media.Span{{From: 0, To: f.size}}, media.JoinSpans(near, f.size)) {
 		all = append(all, cached(f.file, hole)...)
 	}
 	return all
@@ -122,21 +114,7 @@ func Align(spans []media.Span, size int64) []media.Span {
 			all = append(all, s)
 		}
 	}
-	return mergeSpans(all)
-}
-
-// mergeSpans sorts spans and merges those that touch or overlap.
-func mergeSpans(spans []media.Span) []media.Span {
-	slices.SortFunc(spans, func(a, b media.Span) int { return cmp.Compare(a.From, b.From) })
-	var all []media.Span
-	for _, s := range spans {
-		if n := len(all); n > 0 && s.From <= all[n-1].To {
-			all[n-1].To = max(all[n-1].To, s.To)
-			continue
-		}
-		all = append(all, s)
-	}
-	return all
+	return media.JoinSpans(all, size)
 }
 
 // subtractSpans subtracts others from spans. Both must be sorted and disjoint.

@@ -1,0 +1,131 @@
+package input
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"malla/blobs"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// ErrChanged means that another program has written, replaced or removed a file of this machine.
+var ErrChanged = fmt.Errorf("%w: the file changed while it was read", blobs.ErrNotFound)
+
+// A Reader reads the true bytes of a source, and makes no copy. It is not safe for concurrent use.
+type Reader struct {
+	ctx    context.Context
+	source Source
+	ranges Ranges // nil until it is needed
+
+	served *os.File    // opened through a link; nil unless the source is a file of this machine
+	was    os.FileInfo // of served, when it was opened
+}
+
+// Unlinked returns a reader that works until ctx ends, for a few reads. The store then checks each of them for changes.
+// The caller must close it.
+func (s Source) Unlinked(ctx context.Context) *Reader { return &Reader{ctx: ctx, source: s} }
+
+// Reader is like [Source.Unlinked], but reads a file of this machine directly, through a link at path.
+func (s Source) Reader(ctx context.Context, path string) *Reader {
+	r := s.Unlinked(ctx)
+	if !s.linkServed(path) {
+		return r
+	}
+	file, err := os.Open(path)
+	if err == nil {
+		r.was, err = file.Stat()
+	}
+	if err != nil { // its copies may be readable
+		file.Close()
+		os.Remove(path)
+		return r
+	}
+	r.served = file
+	return r
+}
+
+// Served reports whether a file of this machine is read where it is.
+func (r *Reader) Served() bool { return r.served != nil }
+
+// ReadAt implements [io.ReaderAt]. Its bytes count for [ffmpeg.WithActivity].
+func (r *Reader) ReadAt(p []byte, at int64) (int, error) {
+	if err := r.ctx.Err(); err != nil {
+		return 0, err
+	}
+	ffmpeg.AddActivity(r.ctx, len(p))
+	if r.served != nil {
+		return r.served.ReadAt(p, at)
+	}
+
+	end := min(at+int64(len(p)), r.source.size)
+	if at >= end {
+		return 0, io.EOF
+	}
+	from, err := r.Range(media.Span{From: at, To: end})
+	if err != nil {
+		return 0, err
+	}
+	n, err := io.ReadFull(from, p[:end-at])
+	if err == nil && n < len(p) {
+		err = io.EOF
+	}
+	return n, err
+}
+
+// Range implements [Ranges], from the source itself and not through a link.
+func (r *Reader) Range(s media.Span) (io.Reader, error) {
+	if r.ranges == nil {
+		opened, err := r.source.open(r.ctx)
+		if err != nil {
+			return nil, err
+		}
+		r.ranges = opened
+	}
+	return r.ranges.Range(s)
+}
+
+// CheckUnchanged takes the error of what has read the source. It returns [ErrChanged] instead if the source has changed.
+func (r *Reader) CheckUnchanged(err error) error {
+	if r.served == nil {
+		return err
+	}
+	now, unknown := r.served.Stat()
+	written := unknown != nil || now.Size() != r.was.Size() || !now.ModTime().Equal(r.was.ModTime())
+	if written {
+		return ErrChanged
+	}
+
+	// Programs open the file by its name, so they may have got another one.
+	again := r.served.Name() + ".again"
+	if r.source.linkServed(again) {
+		os.Remove(again)
+		return err
+	}
+	_, gone := os.Stat(r.served.Name())
+	if err == nil && errors.Is(gone, os.ErrNotExist) { // only moved or removed, after they had opened it
+		return nil
+	}
+	return ErrChanged
+}
+
+// Close removes the link, if there is one.
+func (r *Reader) Close() error {
+	r.closeHandles()
+	if r.served == nil {
+		return nil
+	}
+	return os.Remove(r.served.Name())
+}
+
+func (r *Reader) closeHandles() {
+	if r.served != nil {
+		r.served.Close()
+	}
+	if r.ranges != nil {
+		r.ranges.Close()
+	}
+}
