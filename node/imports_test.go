@@ -86,9 +86,8 @@ var mayImport = map[string][]string{
 	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
-	"httpapi/cli": {"httpapi/api", "httpapi/cli/screen", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
-		"node/library/sidecar",                                                                // for the names of subtitle files
-		"node/library", "node/media", "node/filefilter", "cluster/state", "cluster/joincode"}, // media for the audio of earlier results, blobs only for Ref, state only for NormalizePath, library for names that all systems take
+	"httpapi/cli": {"httpapi/api", "httpapi/cli/*", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
+		"node/library", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
 	"cluster/raftlog":         {"blobs/files", "cluster/cgroup"},
@@ -159,7 +158,17 @@ var mayImport = map[string][]string{
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "httpapi/cli/screen", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
 
-	"httpapi/cli/screen": {"httpapi/api"},
+	// The engines of commands, and what they share. None imports httpapi/cli, and no engine the other.
+	"httpapi/cli/transcode": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/local", "httpapi/cli/outcome", "httpapi/cli/screen",
+		"blobs/files", "node/filefilter", "node/library/sidecar", "node/media"}, // sidecar for the names of subtitle files, media for earlier results
+	"httpapi/cli/sync": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/fileref", "httpapi/cli/local", "httpapi/cli/screen",
+		"httpapi/migrate", "blobs/files", "cluster/state", "node/filefilter", "node/library"},
+	"httpapi/cli/outcome": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/local", "httpapi/cli/screen", "blobs/files"},
+	"httpapi/cli/fileref": {"httpapi/api", "httpapi/cli/screen", "blobs/files", "cluster/state", "node/library"},
+	"httpapi/cli/exit":    {"httpapi/api", "httpapi/cli/screen"},
+	"httpapi/cli/console": {"httpapi/cli/screen"},
+	"httpapi/cli/local":   {},
+	"httpapi/cli/screen":  {"httpapi/api"},
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
@@ -235,7 +244,7 @@ var onlyIn = map[string][]string{
 	"github.com/alecthomas/kong":                 {"", "httpapi/cli", "node/cli"}, // main and the commands
 	"github.com/sabhiram/go-gitignore":           {"node/filefilter"},
 	"github.com/fsnotify/fsnotify":               {"node/folders"},
-	"github.com/schollz/progressbar/v3":          {"httpapi/cli"},
+	"github.com/schollz/progressbar/v3":          {"httpapi/cli/console", "httpapi/cli/sync"},
 	"go.opentelemetry.io/otel":                   {"cluster/tracing", "node/cli"},
 }
 

@@ -115,7 +115,7 @@ func (c *Client) open(ctx context.Context, path string, from int64, etag string)
 // of the item.
 func (c *Client) Download(ctx context.Context, ref string, dst io.Writer, from int64, progress func(at, size int64)) (int64, error) {
 	at, err := c.download(ctx, mediaPath(ref), dst, from, progress)
-	if hasStatus(err, http.StatusRequestedRangeNotSatisfiable) {
+	if StatusOf(err) == http.StatusRequestedRangeNotSatisfiable {
 		if m, infoErr := c.Info(ctx, ref); infoErr == nil && m.Size == at {
 			return at, nil // already complete
 		}

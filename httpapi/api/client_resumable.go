@@ -77,11 +77,11 @@ func (c *Client) UploadFile(ctx context.Context, f File) (Media, error) {
 			location = "" // expired or canceled
 			continue
 		}
-		if hasStatus(err, http.StatusConflict) && tries.failures < maxUploadFailures {
+		if StatusOf(err) == http.StatusConflict && tries.failures < maxUploadFailures {
 			tries.failures++ // another node took over, starting at the last stored chunk
 			continue
 		}
-		if hasStatus(err, http.StatusLocked) {
+		if StatusOf(err) == http.StatusLocked {
 			if err := locked.wait(ctx, err); err != nil {
 				return Media{}, err
 			}
@@ -193,12 +193,7 @@ func hostOf(location string) string {
 
 // isGone reports whether err means that the upload no longer exists.
 func isGone(err error) bool {
-	return hasStatus(err, http.StatusNotFound) || hasStatus(err, http.StatusGone)
-}
-
-func hasStatus(err error, status int) bool {
-	var p *Problem
-	return errors.As(err, &p) && p.Status == status
+	return StatusOf(err) == http.StatusNotFound || StatusOf(err) == http.StatusGone
 }
 
 // resume creates or resumes the upload at *location and sends the rest of the file in requests of

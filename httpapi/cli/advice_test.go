@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/outcome"
 	"malla/node/nodetest/suite"
 )
 
@@ -61,7 +63,7 @@ func TestAdviceSuitsTheFileAndTheOptions(t *testing.T) {
 			"fields.mkv -f mp4 --fps 50":         "",
 		} {
 			out, said, code := r.run("", append([]string{"convert", "--dry-run"}, strings.Fields(command)...)...)
-			if got := strings.Join(advisedFlags(said), "|"); code != exitDone || got != want || !strings.Contains(out, labelExpected) {
+			if got := strings.Join(advisedFlags(said), "|"); code != exit.Done || got != want || !strings.Contains(out, outcome.LabelExpected) {
 				t.Errorf("%s: got %d, %s%s, want a note, and the advice %q", command, code, out, said, want)
 			}
 		}
@@ -80,7 +82,7 @@ func TestAdviceComesBeforeTheWorkAndHelps(t *testing.T) {
 			}
 		}
 		_, early, code := r.run("", command...)
-		if code != exitInterrupted || !strings.Contains(early, "HDR was converted") || !strings.Contains(early, "Atmos") {
+		if code != exit.Interrupted || !strings.Contains(early, "HDR was converted") || !strings.Contains(early, "Atmos") {
 			t.Errorf("got %d, %q, want the losses before the command waits", code, early)
 		}
 
@@ -91,7 +93,7 @@ func TestAdviceComesBeforeTheWorkAndHelps(t *testing.T) {
 		}
 
 		flags := strings.Fields(strings.Join(advisedFlags(early), " ") + " --preset ultrafast")
-		if lost := lostNotes(r.transcodeJob("a.mkv", "b.mp4", flags...).NoteDetails); len(lost) > 0 {
+		if lost := outcome.LostNotes(r.transcodeJob("a.mkv", "b.mp4", flags...).NoteDetails); len(lost) > 0 {
 			t.Errorf("with %v: got %+v, want no loss", flags, lost)
 		}
 	})
@@ -109,7 +111,7 @@ func TestAdviceAndNotesComeOnceForManyFiles(t *testing.T) {
 			want    map[string]int
 		}{
 			{[]string{"transcode", r.at("in"), r.at("out"), "-f", "mp4"},
-				map[string]int{labelExpected: 1, advice: 1, "Note (2 files): The audio track was lossless": 1, copied: 1, "Not split (2 files)": 1}},
+				map[string]int{outcome.LabelExpected: 1, advice: 1, "Note (2 files): The audio track was lossless": 1, copied: 1, "Not split (2 files)": 1}},
 			{[]string{"transcode", r.at("in"), r.at("new"), "-f", "mp4", "--dry-run"}, map[string]int{lossy: 0, advice: 1}},
 			{[]string{"transcode", r.at("in/a.mkv"), r.at("a.mp4"), "--estimate"}, map[string]int{lossy: 1, advice: 1}},
 			{[]string{"convert", "a.mkv", "b.mkv", "mp4"}, map[string]int{"Expected note (2 files)": 1, lossy: 1, advice: 1}},
@@ -118,14 +120,14 @@ func TestAdviceAndNotesComeOnceForManyFiles(t *testing.T) {
 		} {
 			_, said, code := r.run("", c.command...)
 			for text, times := range c.want {
-				if code != exitDone || strings.Count(said, text) != times {
+				if code != exit.Done || strings.Count(said, text) != times {
 					t.Errorf("%v: got %d, %q, want %q %d times", c.command, code, said, text, times)
 				}
 			}
 		}
 
 		r.refuse = func(request string) int { return map[string]int{"POST /convert/plan": http.StatusNotFound}[request] }
-		if _, said, code := r.run("", "convert", "a.mkv", "mp4"); code != exitDone || !strings.Contains(said, lossy) || advisedFlags(said) != nil {
+		if _, said, code := r.run("", "convert", "a.mkv", "mp4"); code != exit.Done || !strings.Contains(said, lossy) || advisedFlags(said) != nil {
 			t.Errorf("without dry runs: got %d, %q, want the note without advice", code, said)
 		}
 	})

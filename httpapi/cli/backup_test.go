@@ -13,6 +13,7 @@ import (
 
 	"malla/blobs"
 	"malla/httpapi/backup"
+	"malla/httpapi/cli/exit"
 )
 
 // aBackup is the stream of one, which lacks a chunk if wanted.
@@ -69,19 +70,19 @@ func TestBackupCommand(t *testing.T) {
 		t.Errorf("to the standard output: %d, %d bytes, %s", code, len(out), said)
 	}
 	s.ok("backup", "--check", file)
-	if _, said, code := s.run(string(whole[:len(whole)-3000]), "backup", "--check", "-"); code != exitFailed {
-		t.Errorf("a file cut off is whole: %s: got %v, want %v", said, code, exitFailed)
+	if _, said, code := s.run(string(whole[:len(whole)-3000]), "backup", "--check", "-"); code != exit.Failed {
+		t.Errorf("a file cut off is whole: %s: got %v, want %v", said, code, exit.Failed)
 	}
 
 	sent = len(whole) - 2048
 	again := filepath.Join(filepath.Dir(file), "tuesday.tar")
-	s.fails(exitFailed, "", "backup", "-o", again)
+	s.fails(exit.Failed, "", "backup", "-o", again)
 	if left, err := os.ReadDir(filepath.Dir(file)); err != nil || len(left) != 1 {
 		t.Errorf("a backup that was cut off left %v, want length 1", left)
 	}
 	whole = aBackup(t, true)
 	sent = len(whole)
-	s.fails(exitFailed, "complete except for 1 chunks", "backup", "-o", again)
+	s.fails(exit.Failed, "complete except for 1 chunks", "backup", "-o", again)
 	if got, err := os.ReadFile(again); err != nil || !bytes.Equal(got, whole) {
 		t.Errorf("what the mesh has was not saved: %v", err)
 	}

@@ -5,6 +5,8 @@
 // [Options] to the parser, runs the command that [Parse] selects with [NewEnv], and exits with the
 // code returned by [Report].
 //
+// The work of transcode is in package transcode, and that of put and get in package sync.
+//
 // Commands print text for people by default. With --json they print one JSON document, or one per
 // line if they keep running. Everything but the result goes to standard error.
 package cli
@@ -12,7 +14,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -27,7 +28,8 @@ import (
 	"golang.org/x/term"
 
 	"malla/httpapi/api"
-	"malla/httpapi/cli/screen"
+	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/exit"
 )
 
 // Commands holds all client commands.
@@ -163,6 +165,11 @@ type remoteCommand interface {
 	signedIn(*Env) (*session, error)
 }
 
+// output returns where the command prints.
+func (r Remote) output(env *Env) console.Output {
+	return console.Output{Stdout: env.Stdout, Stderr: env.Stderr, JSON: r.JSON}
+}
+
 // print writes the result of a command: v with --json, otherwise the text.
 func (r Remote) print(env *Env, v any, format string, args ...any) error {
 	if r.JSON {
@@ -196,7 +203,6 @@ type session struct {
 	login   string   // the server under which the account is saved; may be another node of the mesh
 	account account  // zero if not logged in
 	config  *config
-	offline bool // the node is cut off in offline mode, and keeps uploads until the others are back
 }
 
 // open returns a session for the server, with the token from the environment or a saved login.
@@ -238,7 +244,7 @@ func (r Remote) signedIn(env *Env) (*session, error) {
 	}
 	s.reuseLogin(env.ctx)
 	if s.account.Token == "" {
-		return nil, &exitError{exitDenied, fmt.Errorf("you are not logged in to %s: run malla login --server %s", s.server, strings.Join(s.given, ","))}
+		return nil, WithCode(exit.Denied, fmt.Errorf("you are not logged in to %s: run malla login --server %s", s.server, strings.Join(s.given, ",")))
 	}
 	return s, nil
 }
@@ -287,15 +293,5 @@ func isTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// canDraw reports whether w is a terminal on which progress can be redrawn.
-func canDraw(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && screen.CanDraw(f)
-}
-
 // printJSON prints v as JSON, followed by a newline.
-func (e *Env) printJSON(v any) error {
-	enc := json.NewEncoder(e.Stdout)
-	enc.SetEscapeHTML(false)
-	return enc.Encode(v)
-}
+func (e *Env) printJSON(v any) error { return console.Output{Stdout: e.Stdout}.PrintJSON(v) }

@@ -22,6 +22,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
@@ -146,7 +147,7 @@ func TestFileLifecycle(t *testing.T) {
 		node := nodetest.New(t, 1).Node(0)
 		s := newShell(t)
 		s.fails(ExitUsage, "malla login --server", "ls")
-		s.fails(exitDenied, "not logged in to "+node.URL(), "ls", "--server", node.URL())
+		s.fails(exit.Denied, "not logged in to "+node.URL(), "ls", "--server", node.URL())
 
 		if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()+"/"); code != 0 {
 			t.Fatalf("login: %d, %s, want code 0", code, said)
@@ -174,12 +175,12 @@ func TestFileLifecycle(t *testing.T) {
 		if out := s.ok("put", music); strings.Count(out, "is already in the library") != 3 {
 			t.Errorf("put again: %q", out)
 		}
-		s.fails(exitFailed, "words.txt", "put", nodetest.File(t, "words.txt", []byte("no media")))
+		s.fails(exit.Failed, "words.txt", "put", nodetest.File(t, "words.txt", []byte("no media")))
 		latin := filepath.Join(music, "M\xfcsli.wav") // a name from before UTF-8
 		if err := os.WriteFile(latin, tone(1, 110), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if out, said, code := s.run("", "put", filepath.Join(music, "gone.wav"), latin, filepath.Join(music, "song.wav")); code != exitFailed ||
+		if out, said, code := s.run("", "put", filepath.Join(music, "gone.wav"), latin, filepath.Join(music, "song.wav")); code != exit.Failed ||
 			!strings.Contains(out, "Müsli.wav\n") || !strings.Contains(out, "song.wav is already in the library as song.wav\n") ||
 			!strings.HasSuffix(said, "gone.wav: no such file or directory\n") {
 			t.Errorf("put with one that is gone: %d, %q, %q", code, out, said)
@@ -204,8 +205,8 @@ func TestFileLifecycle(t *testing.T) {
 		if out, want := s.ok("convert", "song.wav", "mp3", "--bitrate", "128k", "--wait"), "song_converted.mp3\n"; out != want {
 			t.Errorf("convert: %q, want %q", out, want)
 		}
-		s.fails(exitFailed, "bitrate", "convert", "song.wav", "mp3", "--bitrate", "loud")
-		s.fails(exitNotFound, "no file of that name", "convert", "nothing.wav", "mp3")
+		s.fails(exit.Failed, "bitrate", "convert", "song.wav", "mp3", "--bitrate", "loud")
+		s.fails(exit.NotFound, "no file of that name", "convert", "nothing.wav", "mp3")
 		if out := s.ok("jobs"); !strings.Contains(out, "song_converted.mp3") || !strings.Contains(out, "completed") {
 			t.Errorf("jobs: %q, want \"song_converted.mp3\" and \"completed\" in it", out)
 		}
@@ -217,11 +218,11 @@ func TestFileLifecycle(t *testing.T) {
 			"song_converted.flac\nother_converted.flac\n"; out != want {
 			t.Errorf("convert two: %q, want %q", out, want)
 		}
-		if out, said, code := s.run("", "convert", "song.wav", "nothing.wav", "--format", "wav", "--wait"); code != exitFailed ||
+		if out, said, code := s.run("", "convert", "song.wav", "nothing.wav", "--format", "wav", "--wait"); code != exit.Failed ||
 			!strings.HasPrefix(out, "song_converted") || !strings.Contains(said, "nothing.wav: there is no file of that name") {
 			t.Errorf("convert one of two: %d, %q, %q", code, out, said)
 		}
-		s.fails(exitDenied, "administrators", "convert", "song.wav", "mp3", "--priority", "high")
+		s.fails(exit.Denied, "administrators", "convert", "song.wav", "mp3", "--priority", "high")
 		s.fails(ExitUsage, "the format is missing", "convert", "song.wav")
 
 		there := t.TempDir()
@@ -236,15 +237,15 @@ func TestFileLifecycle(t *testing.T) {
 		if err := os.WriteFile(got, []byte("mine"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s.fails(exitFailed, "--force", "get", "song.wav", "--output", got)
+		s.fails(exit.Failed, "--force", "get", "song.wav", "--output", got)
 		s.ok("get", "song.wav", "--output", got, "--force")
 		if out := s.ok("get", "song.wav", "-o", "-"); out != string(song) {
 			t.Errorf("get to the standard output: %d bytes", len(out))
 		}
 
-		link, warning, exit := s.run("", "share", "song.wav", "--minutes", "5")
-		if link = strings.TrimSpace(link); exit != 0 || !strings.Contains(warning, "works only on this computer") {
-			t.Fatalf("share: exit code %d, %q, want 0 and a warning about %s", exit, warning, link)
+		link, warning, exitCode := s.run("", "share", "song.wav", "--minutes", "5")
+		if link = strings.TrimSpace(link); exitCode != 0 || !strings.Contains(warning, "works only on this computer") {
+			t.Fatalf("share: exit code %d, %q, want 0 and a warning about %s", exitCode, warning, link)
 		}
 		res, err := simnet.Client(t).Get(link)
 		if err != nil {
@@ -266,7 +267,7 @@ func TestFileLifecycle(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.ok("links", "add", "--album", "blue hour")
-		s.fails(exitFailed, "", "links", "add", "--album", "No Hour")
+		s.fails(exit.Failed, "", "links", "add", "--album", "No Hour")
 		list := s.ok("links")
 		if !strings.Contains(list, album) {
 			t.Errorf("no link to the album: %q, want %q in it", list, album)
@@ -290,21 +291,21 @@ func TestFileLifecycle(t *testing.T) {
 		s.ok("health", node.URL(), "--ready")
 
 		s.fails(ExitUsage, "--yes", "rm", "song.wav")
-		s.fails(exitNotFound, "nothing.wav", "rm", "--yes", "song.wav", "nothing.wav")
+		s.fails(exit.NotFound, "nothing.wav", "rm", "--yes", "song.wav", "nothing.wav")
 		if out := s.ok("ls", "--names"); strings.Contains(out, "song.wav\n") {
 			t.Errorf("after rm: %q", out)
 		}
 
 		s.ok("logout")
-		s.fails(exitDenied, "malla: you are not logged in", "trash", "list")
-		s.fails(exitDenied, "malla: you are not logged in", "tokens")
-		s.fails(exitDenied, "not logged in", "ls")
+		s.fails(exit.Denied, "malla: you are not logged in", "trash", "list")
+		s.fails(exit.Denied, "malla: you are not logged in", "tokens")
+		s.fails(exit.Denied, "not logged in", "ls")
 		if out := s.ok("status"); strings.Contains(out, "ana") {
 			t.Errorf("status after logout: %q", out)
 		}
-		if _, said, code := s.run("wrong password\n", "login", "ana", "--password-stdin"); code != exitFailed ||
+		if _, said, code := s.run("wrong password\n", "login", "ana", "--password-stdin"); code != exit.Failed ||
 			!strings.Contains(said, "wrong user name or password") {
-			t.Errorf("login with a wrong password: %d, %s, want code %v and \"wrong user name or password\" in said", code, said, exitFailed)
+			t.Errorf("login with a wrong password: %d, %s, want code %v and \"wrong user name or password\" in said", code, said, exit.Failed)
 		}
 		if _, said, code := s.run("correct horse\n", "login", "ana", "--password-stdin"); code != 0 {
 			t.Errorf("login with the right password: %d, %s, want code 0", code, said)
@@ -339,7 +340,7 @@ func TestTrashCommands(t *testing.T) {
 		if out, want := s.ok("trash", "restore", "song.wav"), "restored song (2).wav\n"; out != want {
 			t.Errorf("restore: %q, want %q", out, want)
 		}
-		s.fails(exitNotFound, "no such file in the trash", "trash", "restore", "song.wav")
+		s.fails(exit.NotFound, "no such file in the trash", "trash", "restore", "song.wav")
 		s.ok("rm", "--yes", "song.wav")
 		s.ok("put", nodetest.File(t, "song.wav", tone(1, 330)))
 		s.ok("rm", "--yes", "song.wav", "song (2).wav")
@@ -389,7 +390,7 @@ func TestPlaylistsAndAnotherPassword(t *testing.T) {
 			t.Errorf("drop: %q", out)
 		}
 		s.fails(ExitUsage, "no number 3", "playlist", "drop", "Niños", "3")
-		s.fails(exitNotFound, "no playlist", "playlist", "show", "other")
+		s.fails(exit.NotFound, "no playlist", "playlist", "show", "other")
 		file := nodetest.File(t, "Copy.m3u", []byte(strings.ReplaceAll(s.ok("playlist", "export", "Niños"), "#PLAYLIST:", "#")+"c.wav\n"))
 		if out, said, code := s.run("", "playlist", "import", file); code != 0 || order(out) != "ab" ||
 			!strings.Contains(said, "c.wav is not in your library") {
@@ -433,7 +434,7 @@ func settings(t *testing.T, node *nodetest.Node) {
 	s.fails(ExitUsage, "expected NAME=VALUE", "settings", "signup")
 	s.fails(ExitUsage, "is not a setting", "settings", "color=red")
 	s.fails(ExitUsage, "expected a duration", "settings", "trash-keep=soon")
-	s.fails(exitFailed, "even number", "settings", "voters=4")
+	s.fails(exit.Failed, "even number", "settings", "voters=4")
 }
 
 func TestCanceledJob(t *testing.T) {
@@ -459,7 +460,7 @@ func TestCanceledJob(t *testing.T) {
 		if out, want := s.ok("jobs"), "canceled"; !strings.Contains(out, want) {
 			t.Errorf("jobs: %q, want %q in it", out, want)
 		}
-		s.fails(exitFailed, "ended already", "cancel", asked.JobID)
+		s.fails(exit.Failed, "ended already", "cancel", asked.JobID)
 		if out := s.ok("job", asked.JobID); !strings.Contains(out, "long.wav to aac") || !strings.Contains(out, "canceled, 0%") ||
 			!strings.Contains(out, "given_up") {
 			t.Errorf("job: %q, want \"long.wav to aac\" and \"canceled, 0%%\" and \"given_up\" in it", out)
@@ -467,15 +468,15 @@ func TestCanceledJob(t *testing.T) {
 		if out := s.ok("log", asked.JobID); !strings.HasPrefix(out, "long.wav to aac\n") || !strings.Contains(out, "canceled") {
 			t.Errorf("log: %q, want out with the prefix \"long.wav to aac\\n\" and \"canceled\" in out", out)
 		}
-		s.fails(exitFailed, "ended already", "priority", asked.JobID, "low")
+		s.fails(exit.Failed, "ended already", "priority", asked.JobID, "low")
 		if out := s.ok("retry", asked.JobID); out != "retried "+asked.JobID+"\n" {
 			t.Errorf("retry: %q, want %q", out, "retried "+asked.JobID+"\n")
 		}
 		if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%\n"; !strings.HasSuffix(out, want) || strings.Contains(out, "\x1b") {
 			t.Errorf("job --watch: %q, want plain lines that end with %q", out, want)
 		}
-		s.fails(exitFailed, "failed or was canceled", "retry", asked.JobID)
-		s.fails(exitNotFound, "no job with that id", "cancel", "NOSUCHJOB")
+		s.fails(exit.Failed, "failed or was canceled", "retry", asked.JobID)
+		s.fails(exit.NotFound, "no job with that id", "cancel", "NOSUCHJOB")
 	})
 }
 
@@ -573,7 +574,7 @@ func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		s.env.ctx = ctx
 		interrupt.Store(&cancel)
-		s.fails(exitInterrupted, "interrupted", "put", path)
+		s.fails(exit.Interrupted, "interrupted", "put", path)
 		interrupt.Store(nil)
 		s.env.ctx = t.Context()
 		sent := received.Load()
@@ -593,3 +594,7 @@ func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
 		}
 	})
 }
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(b []byte) (int, error) { return f(b) }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 )
 
 func TestConfigThatOthersMayReadIsRefused(t *testing.T) {
@@ -21,14 +22,14 @@ func TestConfigThatOthersMayReadIsRefused(t *testing.T) {
 	if err := os.Chmod(file, 0o640); err != nil {
 		t.Fatal(err)
 	}
-	s.fails(exitFailed, "chmod 600", get...)
+	s.fails(exit.Failed, "chmod 600", get...)
 	if err := os.WriteFile(file, []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Chmod(file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.fails(exitFailed, "log in again", get...)
+	s.fails(exit.Failed, "log in again", get...)
 }
 
 func TestServerNames(t *testing.T) {
@@ -58,34 +59,18 @@ func TestServerNames(t *testing.T) {
 	}
 }
 
-func TestUploadsAreRemembered(t *testing.T) {
-	u := &uploads{file: filepath.Join(t.TempDir(), "malla", "uploads.json")}
-	if at := u.location("a"); at != "" {
-		t.Errorf("before anything: %q, want none", at)
-	}
-	for _, err := range []error{u.remember("a", "http://n/files/1"), u.remember("b", "http://n/files/2"), u.remember("b", ""), u.remember("c", "")} {
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	again := &uploads{file: u.file}
-	if again.location("a") != "http://n/files/1" || again.location("b") != "" {
-		t.Errorf("%q, %q, want http://n/files/1 and nothing", again.location("a"), again.location("b"))
-	}
-}
-
 func TestExitCodes(t *testing.T) {
 	for name, tc := range map[string]struct {
 		err  error
 		code int
 	}{
-		"nothing wrong":      {nil, exitDone},
-		"no such file":       {&httpapi.Problem{Status: http.StatusNotFound, Detail: "x"}, exitNotFound},
-		"session ended":      {&httpapi.Problem{Status: http.StatusUnauthorized, Detail: "x"}, exitDenied},
-		"mesh has no leader": {&httpapi.Problem{Status: http.StatusServiceUnavailable, Detail: "x"}, exitUnavailable},
-		"bad option":         {&httpapi.Problem{Status: http.StatusBadRequest, Detail: "x"}, exitFailed},
+		"nothing wrong":      {nil, exit.Done},
+		"no such file":       {&httpapi.Problem{Status: http.StatusNotFound, Detail: "x"}, exit.NotFound},
+		"session ended":      {&httpapi.Problem{Status: http.StatusUnauthorized, Detail: "x"}, exit.Denied},
+		"mesh has no leader": {&httpapi.Problem{Status: http.StatusServiceUnavailable, Detail: "x"}, exit.Unavailable},
+		"bad option":         {&httpapi.Problem{Status: http.StatusBadRequest, Detail: "x"}, exit.Failed},
 		"wrong usage":        {Usage("x"), ExitUsage},
-		"one of several":     {errors.Join(errors.New("x"), &httpapi.Problem{Status: http.StatusNotFound, Detail: "y"}), exitNotFound},
+		"one of several":     {errors.Join(errors.New("x"), &httpapi.Problem{Status: http.StatusNotFound, Detail: "y"}), exit.NotFound},
 	} {
 		var said strings.Builder
 		if code := Report(&said, tc.err); code != tc.code {
@@ -93,7 +78,7 @@ func TestExitCodes(t *testing.T) {
 		}
 	}
 	s := newShell(t)
-	s.fails(exitUnavailable, "no answer", "status", "--server", "127.0.0.1:1")
+	s.fails(exit.Unavailable, "no answer", "status", "--server", "127.0.0.1:1")
 	s.fails(ExitUsage, "--server", "status", "--server", "ftp://x")
 	s.fails(ExitUsage, "unknown flag", "ls", "--nonsense")
 }

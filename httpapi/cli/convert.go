@@ -218,11 +218,11 @@ func (c ConvertCmd) queue(env *Env, s *session, inputs []string, ask api.Convert
 func (all selection) inputs() ([]string, error) {
 	inputs := slices.Clone(all.refs)
 	for i, ref := range all.refs {
-		switch found := all.known.find(ref); {
+		switch found := all.known.Find(ref); {
 		case len(found) > 1:
 			return nil, fmt.Errorf("%s: %w", sanitize(ref), ambiguous(found))
 		case len(found) == 1:
-			inputs[i] = found[0].id
+			inputs[i] = found[0].ID
 		}
 	}
 	return inputs, nil

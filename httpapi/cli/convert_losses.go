@@ -4,16 +4,17 @@ import (
 	"context"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/outcome"
 )
 
 // fewJobs is how many jobs of malla convert are worth requests of their own.
 const fewJobs = 20
 
-func (c ConvertCmd) newAdviser() *adviser {
+func (c ConvertCmd) newAdviser() *outcome.Adviser {
 	if c.formatWord != "" {
-		return newAdviser(" instead of " + c.formatWord)
+		return outcome.NewAdviser(" instead of " + c.formatWord)
 	}
-	return newAdviser("")
+	return outcome.NewAdviser("")
 }
 
 // announceLosses prints what the queued jobs are known to lose, and how to avoid it. It returns the losses by job ID.
@@ -23,7 +24,7 @@ func (c ConvertCmd) announceLosses(env *Env, s *session, ask api.ConvertRequest,
 	}
 	jobs, adviser := s.queuedJobs(env.ctx, queued), c.newAdviser()
 	announced := map[string][]api.JobNote{}
-	var notes noteTally
+	var notes outcome.NoteTally
 	var advice []string
 	for i, q := range queued {
 		job, ok := jobs[q.JobID]
@@ -35,20 +36,20 @@ func (c ConvertCmd) announceLosses(env *Env, s *session, ask api.ConvertRequest,
 		if ask.Outputs != nil {
 			one.Outputs, name = ask.Outputs[i%c.outputs():], name+" to "+job.OutputFormat
 		}
-		t, losses := newTrial(s, one, job.OutputFormat, job.Options), lostNotes(notesOf(job))
+		t, losses := outcome.NewTrial(s.Client, one, job.OutputFormat, job.Options), outcome.LostNotes(outcome.NotesOf(job))
 		if len(queued) <= fewJobs {
-			losses = t.expectedLosses(env.ctx, job)
+			losses = t.ExpectedLosses(env.ctx, job)
 		}
 
 		announced[job.ID] = losses
 		for _, n := range losses {
-			c.printLines(env.Stderr, notes.add(labelExpected, n.Text, name))
+			c.printLines(env.Stderr, notes.Add(outcome.LabelExpected, n.Text, name))
 		}
 		if i%c.outputs() == 0 { // the flags are not for --also
-			advice = append(advice, adviser.advise(env.ctx, t, losses)...)
+			advice = append(advice, adviser.Advise(env.ctx, t, losses)...)
 		}
 	}
-	c.printLines(env.Stderr, notes.lines(len(queued)))
+	c.printLines(env.Stderr, notes.Lines(len(queued)))
 	c.printLines(env.Stderr, advice)
 	return announced
 }

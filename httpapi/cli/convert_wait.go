@@ -9,20 +9,21 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/outcome"
 )
 
 // waitAll waits for each job in turn. The jobs still run in parallel.
 func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 	var errs []error
-	var incomplete incompleteList
-	var notes noteTally
+	var incomplete outcome.IncompleteList
+	var notes outcome.NoteTally
 	ended := []api.Job{}
 	for _, q := range queued {
 		if q.JobID == "" {
 			continue
 		}
 		job, err := c.follow(env, s, q)
-		flaws := flawsOf(job)
+		flaws := outcome.FlawsOf(job)
 		switch {
 		case errors.Is(err, context.Canceled):
 			fmt.Fprintf(env.Stderr, "The conversion continues. To stop it, run: malla cancel %s\n", q.JobID)
@@ -31,38 +32,39 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 			errs = append(errs, err)
 			continue
 		case job.Status != api.Completed && !c.single:
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), jobError(job)))
+			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), outcome.JobError(job)))
 		case job.Status != api.Completed:
-			errs = append(errs, jobError(job))
-		case c.Strict && flaws.isIncomplete():
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), &incompleteError{flaws, "and is in your library as " + job.OutputFile}))
+			errs = append(errs, outcome.JobError(job))
+		case c.Strict && flaws.IsIncomplete():
+			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), flaws.Refuse("and is in your library as "+job.OutputFile)))
 		case !c.JSON && job.Estimate:
-			fmt.Fprintln(env.Stdout, sanitize(q.InputFile+": "+estimateText(job)))
+			fmt.Fprintln(env.Stdout, sanitize(q.InputFile+": "+outcome.EstimateText(job)))
 		case !c.JSON:
-			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
+			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).Ref(job.OutputID)))
 		}
 		ended = append(ended, job)
 		if job.Status != api.Completed {
 			continue
 		}
-		for _, n := range lostNotes(notesOf(job)) {
-			if !hasText(c.announced[job.ID], n.Text) {
-				c.printLines(env.Stderr, notes.add(labelNote, n.Text, q.InputFile))
+		for _, n := range outcome.LostNotes(outcome.NotesOf(job)) {
+			if !outcome.HasText(c.announced[job.ID], n.Text) {
+				c.printLines(env.Stderr, notes.Add(outcome.LabelNote, n.Text, q.InputFile))
 			}
 		}
-		if flaws.isIncomplete() {
-			c.printLines(env.Stderr, incomplete.add(incompleteResult{q.InputFile, job.OutputFile, flaws, c.Strict}))
+		if flaws.IsIncomplete() {
+			result := outcome.IncompleteResult{Source: q.InputFile, Destination: job.OutputFile, FlawReport: flaws, Failed: c.Strict}
+			c.printLines(env.Stderr, incomplete.Add(result))
 		}
 	}
 
 	if c.JSON {
 		errs = append(errs, c.printEnded(env, ended))
 	}
-	if c.Strict && slices.ContainsFunc(ended, hidesFlaws) {
-		fmt.Fprintln(env.Stderr, hiddenFlawsWarning)
+	if c.Strict && slices.ContainsFunc(ended, outcome.HidesFlaws) {
+		fmt.Fprintln(env.Stderr, outcome.HiddenFlawsWarning)
 	}
-	c.printLines(env.Stderr, notes.lines(len(queued)))
-	c.printLines(env.Stderr, incomplete.lines())
+	c.printLines(env.Stderr, notes.Lines(len(queued)))
+	c.printLines(env.Stderr, incomplete.Lines())
 	return errors.Join(errs...)
 }
 
@@ -86,7 +88,7 @@ func (c ConvertCmd) printEnded(env *Env, ended []api.Job) error {
 
 // follow waits for a job to finish, showing a progress bar.
 func (c ConvertCmd) follow(env *Env, s *session, q api.Queueing) (api.Job, error) {
-	bar := env.percentBar(q.InputFile, c.JSON)
+	bar := c.output(env).PercentBar(q.InputFile)
 	defer bar.Clear()
 	reason := ""
 	return s.WaitJob(env.ctx, q.JobID, func(job api.Job) {

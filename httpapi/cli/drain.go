@@ -8,6 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
 )
 
 // DrainCmd moves all files off a node.
@@ -53,7 +54,7 @@ func (c DrainCmd) Run(env *Env, s *session) error {
 
 // waitDrained waits until the node is empty, showing progress.
 func (s *session) waitDrained(env *Env, node string, quiet bool) error {
-	bar := env.percentBar(node, quiet)
+	bar := console.Output{Stderr: env.Stderr, JSON: quiet}.PercentBar(node)
 	defer bar.Clear()
 	most := uint64(1)
 	return s.WaitDrained(env.ctx, node, func(n api.NodeStatus) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/outcome"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
@@ -18,7 +20,7 @@ func TestDryRunShowsWhatTheJobDoes(t *testing.T) {
 		if err := testmedia.BluRay.Scaled(144).Write(t.Context(), r.at("a.mkv"), 1); err != nil {
 			t.Fatal(err)
 		}
-		var shown dryRunResult
+		var shown outcome.DryRun
 		out := r.ok("transcode", "--json", "--dry-run", r.at("a.mkv"), r.at("new/a.mp4"), "--crop", "8:8:0:0")
 		if err := json.NewDecoder(strings.NewReader(out)).Decode(&shown); err != nil || len(shown.Tracks) < 3 || len(shown.Notes) == 0 {
 			t.Fatalf("got %s: %v", out, err)
@@ -35,7 +37,7 @@ func TestDryRunShowsWhatTheJobDoes(t *testing.T) {
 				t.Errorf("got %s, want %q in it", out, want)
 			}
 		}
-		r.fails(exitFailed, "choose an earlier time", "convert", "a.mkv", "mp4", "--dry-run", "--from", "9")
+		r.fails(exit.Failed, "choose an earlier time", "convert", "a.mkv", "mp4", "--dry-run", "--from", "9")
 		if jobs := r.ok("jobs"); strings.Contains(jobs, "a.mkv") {
 			t.Errorf("got %s, want no job", jobs)
 		}

@@ -4,6 +4,8 @@ import (
 	"os"
 	"os/user"
 	"testing"
+
+	"malla/httpapi/cli/exit"
 )
 
 // Cron gives a command next to nothing of its user's environment.
@@ -22,5 +24,5 @@ func TestWithoutHOME(t *testing.T) {
 	t.Setenv("HOME", "")
 	s := &shell{t: t, env: Env{ctx: t.Context()}}
 	s.fails(ExitUsage, "set HOME", "ls", "--server", "localhost:1")
-	s.fails(exitUnavailable, "no answer from http://localhost:1: connect: connection refused", "status", "--server", "localhost:1")
+	s.fails(exit.Unavailable, "no answer from http://localhost:1: connect: connection refused", "status", "--server", "localhost:1")
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/transcode"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
@@ -14,7 +15,7 @@ import (
 // transcodeJob transcodes one file, and returns its job.
 func (r *transcodeRig) transcodeJob(from, to string, flags ...string) api.Job {
 	r.t.Helper()
-	var result transcodeResult
+	var result transcode.Result
 	out := r.ok(append([]string{"transcode", "--json", r.at(from), r.at(to)}, flags...)...)
 	if err := json.NewDecoder(strings.NewReader(out)).Decode(&result); err != nil || result.Job == nil {
 		r.t.Fatalf("got %s: %v", out, err)

@@ -10,12 +10,14 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/fileref"
 )
 
 // A selection holds the arguments of a command, with each folder replaced by its files.
 type selection struct {
 	refs    []string // arguments, and references to the files of folders
-	known   fileSet
+	known   fileref.Set
 	folders []string // paths of the folders; "" is the top level
 
 	results map[string]bool // those of refs that were converted from another file of their folder
@@ -31,34 +33,34 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 	all.results, all.guests = map[string]bool{}, map[string]bool{}
 	named := map[string]bool{} // IDs of the files that are arguments themselves
 	for _, ref := range refs {
-		for _, f := range all.known.find(ref) {
-			named[f.id] = true
+		for _, f := range all.known.Find(ref) {
+			named[f.ID] = true
 		}
 	}
 	for _, ref := range refs {
 		marked, folder := strings.HasSuffix(ref, "/"), strings.Trim(strings.TrimPrefix(ref, "./"), "/")
-		if !marked && (strings.Trim(folder, ".") == "" || len(all.known.find(ref)) > 0) {
+		if !marked && (strings.Trim(folder, ".") == "" || len(all.known.Find(ref)) > 0) {
 			all.refs = append(all.refs, ref)
 			continue
 		}
 		items, err := s.itemsBelow(ctx, folder)
 		switch {
-		case !marked && isNotFound(err):
+		case !marked && api.IsNotFound(err):
 			all.refs = append(all.refs, ref)
 			continue
 		case err != nil:
 			return all, fmt.Errorf("%s: %w", sanitize(ref), err)
 		case len(items) == 0:
-			return all, &exitError{exitNotFound, fmt.Errorf("%s: this folder has no audio or video files", sanitize(ref))}
+			return all, WithCode(exit.NotFound, fmt.Errorf("%s: this folder has no audio or video files", sanitize(ref)))
 		}
 		all.folders = append(all.folders, folder)
-		all.known.addItems(items)
+		all.known.AddItems(items)
 		stems := map[string]bool{}
 		for _, m := range items {
 			stems[strings.TrimSuffix(m.Name, path.Ext(m.Name))] = true
 		}
 		for _, m := range items {
-			ref := all.known.exact(m)
+			ref := all.known.Exact(m)
 			stem, _, converted := strings.Cut(m.Name, "_converted")
 			if all.refs = append(all.refs, ref); !named[m.ID] {
 				all.results[ref], all.guests[ref] = converted && m.JobID != "" && stems[stem], m.Guest
@@ -66,14 +68,6 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 		}
 	}
 	return all, nil
-}
-
-// exact returns the path of m if that means only m, or else its ID.
-func (set fileSet) exact(m api.Media) string {
-	if ref := knownAs(m).exact(); len(set.find(ref)) == 1 {
-		return ref
-	}
-	return m.ID
 }
 
 // itemsBelow returns the items of a folder by name, then those of its subfolders. An album file with
@@ -128,10 +122,10 @@ func (s *session) linkTo(env *Env, refs ...string) (ask api.NewShare, err error)
 	}
 	all.dropGuests(env, "malla links add")
 	if len(refs) > 0 && len(all.refs) == 0 {
-		return ask, &exitError{exitNotFound, errors.New("there is nothing to share")}
+		return ask, WithCode(exit.NotFound, errors.New("there is nothing to share"))
 	}
 	if len(refs) == 1 && len(all.folders) == 1 {
-		ask.Title = new(pathKey(lastName(all.folders[0])))
+		ask.Title = new(fileref.PathKey(fileref.LastName(all.folders[0])))
 	}
 	ids, err := s.idsOf(env.ctx, all)
 	ask.Media = union(ids)

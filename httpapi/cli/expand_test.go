@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest"
@@ -55,13 +56,13 @@ func TestFoldersAndPathsAsArguments(t *testing.T) {
 				}
 			}
 		}
-		s.fails(exitNotFound, "no folder", "convert", "Typo/", "mp3")
-		s.fails(exitNotFound, "no audio or video", "play", "Tapes/Notes/")
+		s.fails(exit.NotFound, "no folder", "convert", "Typo/", "mp3")
+		s.fails(exit.NotFound, "no audio or video", "play", "Tapes/Notes/")
 		s.fails(ExitUsage, "whole library", "share", "/")
 		s.fails(ExitUsage, "whole library", "links", "add", "./")
 		s.fails(ExitUsage, "one file", "convert", "Tapes/", "mp3", "--name", "x")
 		for name, why := range map[string]string{"x.flac": "the format is mp3", "a/b": "without folders", " ": "file name", "a\tb": "control"} {
-			s.fails(exitFailed, why, "convert", "2.wav", "mp3", "--name", name)
+			s.fails(exit.Failed, why, "convert", "2.wav", "mp3", "--name", name)
 		}
 	})
 }
@@ -122,8 +123,8 @@ func TestConvertSplitsLongLists(t *testing.T) {
 	s.env.Token = "token"
 	out, said, code := s.run("", slices.Concat([]string{"convert", "-s", server.URL}, slices.Repeat([]string{"a.wav"}, api.MaxConversions),
 		[]string{"last.wav", "mp3"})...)
-	if jobs := strings.Count(out, "J\n"); jobs != api.MaxConversions || code != exitUnavailable || !strings.Contains(said, "last.wav") {
-		t.Errorf("%d jobs, exit code %d, %q, want jobs %v and code %v and \"last.wav\" in said", jobs, code, said, api.MaxConversions, exitUnavailable)
+	if jobs := strings.Count(out, "J\n"); jobs != api.MaxConversions || code != exit.Unavailable || !strings.Contains(said, "last.wav") {
+		t.Errorf("%d jobs, exit code %d, %q, want jobs %v and code %v and \"last.wav\" in said", jobs, code, said, api.MaxConversions, exit.Unavailable)
 	}
 }
 
@@ -154,9 +155,9 @@ func TestTokensRunTheCommandsOfTheirScope(t *testing.T) {
 			"share Tapes/": "", "playlist add Talks Tapes/": "",
 		} {
 			for scope, script := range scripts {
-				want := exitDenied
+				want := exit.Denied
 				if strings.Contains(allowed+" everything", scope) {
-					want = exitDone
+					want = exit.Done
 				}
 				if _, said, code := script.run("", strings.Fields(strings.Replace(command, "DIR", t.TempDir(), 1)+" -s "+server)...); code != want {
 					t.Errorf("%s with the scope %s: exit code %d, want %d: %s", command, scope, code, want, said)
@@ -199,6 +200,6 @@ func TestFoldersAreSharedWithoutTheUploadsOfGuests(t *testing.T) {
 				t.Errorf("%s: %v, %q; the link should have the upload: %t", command, err, said, want)
 			}
 		}
-		s.fails(exitNotFound, "nothing to share", "share", "Tapes/Gifts/")
+		s.fails(exit.NotFound, "nothing to share", "share", "Tapes/Gifts/")
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -40,8 +41,8 @@ func TestCommandsGoOnAtNodesThatCameAfterTheLogin(t *testing.T) {
 		if out, want := s.ok("nodes"), "node3"; !strings.Contains(out, want) {
 			t.Errorf("nodes without the first: %q, want %q in it", out, want)
 		}
-		if _, said, code := root.run("", "folders", "add", t.TempDir()); code != exitUnavailable || !strings.Contains(said, "--node") {
-			t.Errorf("a folder of the stopped node went to another: %d, %s, want code %v and \"--node\" in said", code, said, exitUnavailable)
+		if _, said, code := root.run("", "folders", "add", t.TempDir()); code != exit.Unavailable || !strings.Contains(said, "--node") {
+			t.Errorf("a folder of the stopped node went to another: %d, %s, want code %v and \"--node\" in said", code, said, exit.Unavailable)
 		}
 		s.ok("ls", "--server", third.URL())
 		song := nodetest.File(t, "song.wav", tone(1, 440))
@@ -75,9 +76,9 @@ func TestTokensGoToNoServerOutsideTheirMesh(t *testing.T) {
 			t.Cleanup(server.Close)
 			return server.URL
 		}
-		s.fails(exitDenied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: ours.Node, Mesh: "0123456789abcdef"}))
-		s.fails(exitDenied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: "unknown", Mesh: ours.Mesh}))
-		s.fails(exitDenied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: ours.Node}))
+		s.fails(exit.Denied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: ours.Node, Mesh: "0123456789abcdef"}))
+		s.fails(exit.Denied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: "unknown", Mesh: ours.Mesh}))
+		s.fails(exit.Denied, "not logged in to", "ls", "--server", liar(httpapi.VersionInfo{Node: ours.Node}))
 		if out := s.ok("nodes", "--server", liar(ours)); !strings.Contains(out, home.URL()) { // the node itself answers
 			t.Errorf("nodes: %q", out)
 		}
@@ -86,6 +87,6 @@ func TestTokensGoToNoServerOutsideTheirMesh(t *testing.T) {
 		}
 
 		other := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Secret = strings.Repeat("ab", 32) }).Node(0)
-		s.fails(exitDenied, "not logged in to "+other.URL(), "ls", "--server", other.URL())
+		s.fails(exit.Denied, "not logged in to "+other.URL(), "ls", "--server", other.URL())
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
 )
 
 // fieldPrefix turns an option name into an exported field name, which the parser can set.
@@ -74,7 +75,7 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 		values, o.Example = nil, ""
 	}
 	if len(values) > 0 {
-		text = append(text, "Takes "+joinWords(values, "or")+".")
+		text = append(text, "Takes "+console.JoinWords(values, "or")+".")
 	} else if o.Example != "" {
 		text = append(text, "Example: "+o.Example+".")
 	}
@@ -82,7 +83,7 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 	case films:
 		text = append(text, "For video.")
 	case len(takers) < len(formats):
-		text = append(text, "For "+joinWords(takers, "and")+".")
+		text = append(text, "For "+console.JoinWords(takers, "and")+".")
 	}
 	return strings.Join(text, " ")
 }
@@ -101,14 +102,6 @@ func offeredValues(f api.Format, name string) (values []string, taken bool) {
 		add(codec.Options)
 	}
 	return values, taken
-}
-
-// joinWords joins words as in "a, b and c", with last as the conjunction.
-func joinWords(words []string, last string) string {
-	if len(words) < 2 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:len(words)-1], ", ") + " " + last + " " + words[len(words)-1]
 }
 
 // flagText returns the value of an option's flag, or "" if it is not set.

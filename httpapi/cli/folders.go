@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/fileref"
 )
 
 // folder prints the contents of a folder.
@@ -30,14 +31,14 @@ func (c LsCmd) folder(env *Env, s *session) error {
 	}
 	rows := [][]string{{"NAME", "KIND", "SIZE", "LENGTH", "ADDED"}}
 	for _, f := range in.Folders {
-		rows = append(rows, []string{pathArgument(f.Path + "/"), "folder", "", "", ""})
+		rows = append(rows, []string{fileref.PathArgument(f.Path + "/"), "folder", "", "", ""})
 	}
 	name := func(id, path string) string {
-		ref := knownFile{id: id, path: path}.exact()
+		ref := fileref.File{ID: id, Path: path}.Exact()
 		if c.Names {
 			return ref
 		}
-		return labelOf(ref, id, path)
+		return fileref.Label(ref, id, path)
 	}
 	for _, m := range in.Items {
 		rows = append(rows, []string{name(m.ID, m.Path), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
@@ -51,7 +52,7 @@ func (c LsCmd) folder(env *Env, s *session) error {
 	}
 	for _, f := range in.Files {
 		if f.Problem != "" {
-			fmt.Fprintf(env.Stderr, "%s: %s\n", sanitize(lastName(f.Path)), sanitize(f.Problem))
+			fmt.Fprintf(env.Stderr, "%s: %s\n", sanitize(fileref.LastName(f.Path)), sanitize(f.Problem))
 		}
 	}
 	if !c.Names {
@@ -66,8 +67,6 @@ func (c LsCmd) folder(env *Env, s *session) error {
 	}
 	return nil
 }
-
-func lastName(path string) string { return path[strings.LastIndexByte(path, '/')+1:] }
 
 // MvCmd moves files and folders.
 type MvCmd struct {
@@ -116,11 +115,11 @@ func (c MvCmd) Run(env *Env, s *session) error {
 }
 
 // move moves one file or folder and returns its new path.
-func (s *session) move(ctx context.Context, known fileSet, from, destination string) (string, error) {
+func (s *session) move(ctx context.Context, known fileref.Set, from, destination string) (string, error) {
 	to, into := strings.Trim(destination, "/"), strings.HasSuffix(destination, "/")
 	if strings.HasSuffix(from, "/") {
 		if into {
-			to = strings.TrimPrefix(to+"/"+lastName(strings.Trim(from, "/")), "/")
+			to = strings.TrimPrefix(to+"/"+fileref.LastName(strings.Trim(from, "/")), "/")
 		}
 		return to, s.MoveFolder(ctx, from, to)
 	}
@@ -129,7 +128,7 @@ func (s *session) move(ctx context.Context, known fileSet, from, destination str
 		return "", err
 	}
 	if into {
-		to = strings.TrimPrefix(to+"/"+lastName(cmp.Or(m.Path, m.Name)), "/")
+		to = strings.TrimPrefix(to+"/"+fileref.LastName(cmp.Or(m.Path, m.Name)), "/")
 	}
 	m, err = s.Edit(ctx, m.ID, api.MediaChange{Path: to})
 	return m.Path, err

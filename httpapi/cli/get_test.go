@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node/convert/spec"
 	"malla/node/media"
 )
@@ -77,8 +78,8 @@ func TestGetRefusesOtherBytes(t *testing.T) {
 	url, _ := server(t, data, damaged)
 	s := loggedIn(t, url)
 	dir := t.TempDir()
-	s.fails(exitFailed, "SHA-256", "get", "song", "--dir", dir)
-	s.fails(exitFailed, "SHA-256", "get", "song", "-o", "-")
+	s.fails(exit.Failed, "SHA-256", "get", "song", "--dir", dir)
+	s.fails(exit.Failed, "SHA-256", "get", "song", "-o", "-")
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
 		t.Errorf("left behind: %v, %v, want none", left, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	filesync "malla/httpapi/cli/sync"
 	"malla/httpapi/migrate"
 )
 
@@ -177,7 +178,7 @@ func (s *session) importFiles(ctx context.Context, bag *migrate.UserData, d *imp
 	}
 	var mu sync.Mutex
 	return inParallel(all, func(p pair) error {
-		changed, err := s.applyUserData(ctx, p.m, p.f)
+		changed, err := filesync.ApplyUserData(ctx, s.Client, p.m, p.f)
 		mu.Lock()
 		defer mu.Unlock()
 		if changed {
@@ -203,46 +204,6 @@ func inParallel[T any](all []T, do func(T) error) error {
 	return errors.Join(errs...)
 }
 
-// applyUserData applies the user data of f to an item. It only adds to what the item already has.
-func (s *session) applyUserData(ctx context.Context, m api.Media, f *migrate.File) (changed bool, err error) {
-	if taste, wanted := ratingChange(m.Taste, f.Favourite, f.Rating); wanted {
-		changed = true
-		if _, err := s.SetTaste(ctx, m.ID, taste); err != nil {
-			return changed, err
-		}
-	}
-	if f.Plays > m.Plays {
-		at := f.Played
-		if at.IsZero() {
-			at = time.Unix(1, 0) // time unknown: sort it before all other plays
-		}
-		changed = true
-		if _, err := s.AddPlay(ctx, m.ID, api.NewPlay{At: at, Count: f.Plays - m.Plays}); err != nil {
-			return changed, err
-		}
-	}
-	if m.Position > 0 || m.Seen || f.Position == 0 && !f.Seen {
-		return changed, nil
-	}
-	how := api.Progressed{Seen: &f.Seen}
-	if f.Position > 0 && f.Position < m.Duration {
-		how.Seconds = &f.Position
-	}
-	return true, s.SetPosition(ctx, m.ID, how)
-}
-
-// ratingChange returns the change that imports a favourite flag and a rating, without overwriting
-// existing ones.
-func ratingChange(now api.Taste, since time.Time, rating int) (change api.TasteChange, wanted bool) {
-	if now.FavouriteAt.IsZero() && !since.IsZero() {
-		change.Favourite, change.At, wanted = new(true), since, true
-	}
-	if now.Rating == 0 && rating > 0 {
-		change.Rating, wanted = &rating, true
-	}
-	return change, wanted
-}
-
 // importAlbums imports the favourite albums and artists, with their ratings.
 func (s *session) importAlbums(ctx context.Context, bag *migrate.UserData, d *importResult) error {
 	for _, a := range bag.Albums {
@@ -257,7 +218,7 @@ func (s *session) importAlbums(ctx context.Context, bag *migrate.UserData, d *im
 			d.Missing = append(d.Missing, strings.Trim(a.Artist+" - "+a.Title, " -"))
 			continue
 		}
-		if change, wanted := ratingChange(list.Albums[i].Taste, a.Favourite, a.Rating); wanted {
+		if change, wanted := filesync.RatingChange(list.Albums[i].Taste, a.Favourite, a.Rating); wanted {
 			d.Changed++
 			if _, err := s.SetAlbumTaste(ctx, list.Albums[i].ID, change); err != nil {
 				return err
@@ -274,7 +235,7 @@ func (s *session) importAlbums(ctx context.Context, bag *migrate.UserData, d *im
 			d.Missing = append(d.Missing, a.Artist)
 			continue
 		}
-		if change, wanted := ratingChange(list.Artists[i].Taste, a.Favourite, a.Rating); wanted {
+		if change, wanted := filesync.RatingChange(list.Artists[i].Taste, a.Favourite, a.Rating); wanted {
 			d.Changed++
 			if _, err := s.SetArtistTaste(ctx, list.Artists[i].ID, change); err != nil {
 				return err

@@ -2,14 +2,13 @@ package cli
 
 import (
 	"encoding/json"
-	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
-	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/transcode"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -22,16 +21,16 @@ func (r *transcodeRig) writeCutFilms() {
 }
 
 // transcodeLines runs malla transcode --json, and returns the line of each source and the totals.
-func (r *transcodeRig) transcodeLines(wantCode int, args ...string) (bySource map[string]transcodeResult, total transcodeSummary) {
+func (r *transcodeRig) transcodeLines(wantCode int, args ...string) (bySource map[string]transcode.Result, total transcode.Summary) {
 	r.t.Helper()
 	out, said, code := r.run("", append([]string{"transcode", "--json"}, args...)...)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &total); err != nil || code != wantCode {
 		r.t.Fatalf("got the exit code %d, %s, %s, want %d and the totals", code, out, said, wantCode)
 	}
-	bySource = map[string]transcodeResult{}
+	bySource = map[string]transcode.Result{}
 	for _, line := range lines[:len(lines)-1] {
-		var result transcodeResult
+		var result transcode.Result
 		if err := json.Unmarshal([]byte(line), &result); err != nil {
 			r.t.Fatal(err)
 		}
@@ -49,12 +48,12 @@ func TestIncompleteResultsEndAFolderInEveryRun(t *testing.T) {
 			_, said, code := r.run("", append([]string{"transcode"}, args...)...)
 			_, end, _ := strings.Cut(said, totals)
 			_, list, _ := strings.Cut(end, "Incomplete: 1 file. Keep its original.\n  "+short+": ")
-			if code != exitDone || !strings.Contains(list, "damaged") || strings.Count(said, strings.TrimSpace(list)) != 1 {
+			if code != exit.Done || !strings.Contains(list, "damaged") || strings.Count(said, strings.TrimSpace(list)) != 1 {
 				t.Errorf("got %d, %q, want 0, %q and then the flaw of short.mkv, once", code, said, totals)
 			}
 		}
 
-		results, total := r.transcodeLines(exitDone, args...)
+		results, total := r.transcodeLines(exit.Done, args...)
 		if got := results[short]; got.Status != "skipped" || !got.Incomplete || len(got.Flaws) == 0 || len(got.FlawNotes) == 0 {
 			t.Errorf("got %+v, want it skipped, with its flaws", got)
 		}
@@ -62,7 +61,7 @@ func TestIncompleteResultsEndAFolderInEveryRun(t *testing.T) {
 			t.Errorf("got %+v, want 2 skipped, and short.mkv as incomplete", total)
 		}
 
-		results, total = r.transcodeLines(exitFailed, append(args, "--strict")...)
+		results, total = r.transcodeLines(exit.Failed, append(args, "--strict")...)
 		if got := results[short]; got.Status != "failed" || !got.Incomplete || total.Skipped != 1 || total.Failed != 1 || total.Incomplete != 1 {
 			t.Errorf("with --strict: got %+v and %+v, want only short.mkv failed", got, total)
 		}
@@ -77,7 +76,7 @@ func TestIncompleteResultIsNotSavedWithStrict(t *testing.T) {
 		lays(t, r.at("out/a.mp4"), []byte("mine"))
 		command := []string{"transcode", r.at("in/short.mkv"), r.at("out/a.mp4"), "--overwrite"}
 		for range 2 {
-			r.fails(exitFailed, "incomplete, so it was not saved", append(command, "--strict")...)
+			r.fails(exit.Failed, "incomplete, so it was not saved", append(command, "--strict")...)
 		}
 		if got := r.contents("out"); len(got) != 1 || got["a.mp4"] != "mine" || r.jobs() != 1 {
 			t.Errorf("got %d files after %d jobs, want the earlier file unchanged, and one job", len(got), r.jobs())
@@ -94,21 +93,21 @@ func TestIncompleteResultOfAnOlderReleaseDoesNotPassStrict(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.writeCutFilms()
 		args := []string{r.at("in"), r.at("out"), "--format", "mp4"}
-		r.transcodeLines(exitDone, args...)
+		r.transcodeLines(exit.Done, args...)
 		records, _ := filepath.Glob(filepath.Join(r.env.ConfigDir, "transcoded", "*"))
 		for _, name := range records {
 			lays(t, name, regexp.MustCompile(`,"checked":true|,"flaw\w+":\[.*?\]`).ReplaceAll(mediatest.Read(t, name), nil))
 		}
 
 		for _, want := range []string{"converted", "skipped"} {
-			results, _ := r.transcodeLines(exitFailed, append(args, "--strict")...)
+			results, _ := r.transcodeLines(exit.Failed, append(args, "--strict")...)
 			if short, whole := results[r.at("in/short.mkv")], results[r.at("in/whole.mkv")]; short.Status != "failed" || whole.Status != want {
 				t.Errorf("got short.mkv %s and whole.mkv %s, want them failed and %s", short.Status, whole.Status, want)
 			}
 		}
 		r.wantFiles("out", "short.mp4", "whole.mp4")
 
-		results, _ := r.transcodeLines(exitDone, args...)
+		results, _ := r.transcodeLines(exit.Done, args...)
 		if short := results[r.at("in/short.mkv")]; len(short.Flaws) == 0 {
 			t.Errorf("without --strict: got %+v, want the flaws that --strict has found", short)
 		}
@@ -123,37 +122,16 @@ func TestIncompleteResultsOfConvertAndWait(t *testing.T) {
 		command := []string{"convert", "short.mkv", "whole.mkv", "mp4", "--idempotency-key", "once"}
 		r.fails(ExitUsage, "add --wait", append(command, "--strict")...)
 		out, said, code := r.run("", append(command, "--wait")...)
-		if code != exitDone || out != "short_converted.mp4\nwhole_converted.mp4\n" || !strings.Contains(said, "Keep its original.\n  short.mkv: ") {
+		if code != exit.Done || out != "short_converted.mp4\nwhole_converted.mp4\n" || !strings.Contains(said, "Keep its original.\n  short.mkv: ") {
 			t.Errorf("got %d, %q, %q, want both results, and short.mkv as incomplete", code, out, said)
 		}
 
 		jobs := strings.Fields(r.ok(command...))
 		for _, strict := range [][]string{append(command, "--wait", "--strict"), append([]string{"wait", "--strict"}, jobs...)} {
 			out, said, code := r.run("", strict...)
-			if code != exitFailed || out != "whole_converted.mp4\n" || !strings.Contains(said, "short.mkv: the result is incomplete") {
+			if code != exit.Failed || out != "whole_converted.mp4\n" || !strings.Contains(said, "short.mkv: the result is incomplete") {
 				t.Errorf("%v: got %d, %q, %q, want a failure for short.mkv only", strict, code, out, said)
 			}
 		}
 	})
-}
-
-func TestIncompleteMeansWhatTheMeshSays(t *testing.T) {
-	job := api.Job{Flaws: []string{"new_kind"}, NoteDetails: []api.JobNote{{Code: "ends_early", Text: "A."}, {Code: "new_kind", Text: "B."}}}
-	if got := flawsOf(job).FlawNotes; !slices.Equal(got, []string{"B."}) || len(notesOf(job)) != 1 {
-		t.Errorf("got the flaws %q and the notes %v, want B. as the flaw, and A. as a note", got, notesOf(job))
-	}
-	if old := (api.Job{Notes: []string{"The output ends early."}}); !hidesFlaws(old) || hidesFlaws(job) {
-		t.Error("want only the job of an older mesh to hide flaws")
-	}
-}
-
-func TestIncompleteListIsBounded(t *testing.T) {
-	var list incompleteList
-	printed := 0
-	for i := range maxListedIncomplete + 5 {
-		printed += len(list.add(incompleteResult{Source: fmt.Sprint(i)}))
-	}
-	if got := list.lines()[0]; printed != 5 || len(list.Listed) != maxListedIncomplete || !strings.Contains(got, "1005 files") {
-		t.Errorf("got %q, %d listed and %d printed at once, want 1005, 1000 and 5", got, len(list.Listed), printed)
-	}
 }

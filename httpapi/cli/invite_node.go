@@ -15,6 +15,7 @@ import (
 	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // NearNode extends [AtNode] for commands that people need before they have logged in.
@@ -147,5 +148,5 @@ func (c NodesInviteCmd) revoke(env *Env, s *session, id string) error {
 		}
 		return c.print(env, x, "Revoked the join code %s. Nodes that have used it stay in the mesh.\n", id[:shownID])
 	}
-	return &exitError{exitNotFound, fmt.Errorf("--revoke: there is no valid join code %.*q: malla nodes invite --list shows them", shownID, id)}
+	return WithCode(exit.NotFound, fmt.Errorf("--revoke: there is no valid join code %.*q: malla nodes invite --list shows them", shownID, id))
 }

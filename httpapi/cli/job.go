@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -9,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/outcome"
 	"malla/httpapi/cli/screen"
 )
 
@@ -42,17 +42,6 @@ func (c JobCmd) Run(env *Env, s *session) error {
 		return env.printJSON(job)
 	}
 	return printJob(env.Stdout, s.withRefs(env.ctx, job)[0])
-}
-
-// jobError returns why a job that has ended has no result, or nil if it has one.
-func jobError(job api.Job) error {
-	switch {
-	case job.Canceled:
-		return errors.New("the conversion was canceled")
-	case job.Status != api.Completed:
-		return fmt.Errorf("the conversion failed: %s", sanitize(job.Error))
-	}
-	return nil
 }
 
 // jobLine returns a one-line summary of a job.
@@ -109,10 +98,10 @@ func jobFacts(j api.Job) [][]string {
 	if j.Reused {
 		add("Reused", "the output already existed")
 	}
-	for _, note := range notesOf(j) {
+	for _, note := range outcome.NotesOf(j) {
 		add("Note", note.Text)
 	}
-	add("Incomplete", flawsOf(j).text())
+	add("Incomplete", outcome.FlawsOf(j).Text())
 	add("Asked", formatTime(j.CreatedAt))
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))
@@ -121,9 +110,9 @@ func jobFacts(j api.Job) [][]string {
 		add("Saved", "about "+formatDuration(j.TimeSaved)+", by the other machines")
 	}
 	if j.Expected == nil {
-		add("Quality", qualityText(j))
+		add("Quality", outcome.QualityText(j))
 	}
-	add("Estimate", estimateText(j))
+	add("Estimate", outcome.EstimateText(j))
 	add("Output", j.OutputFile)
 	return facts
 }

@@ -7,6 +7,8 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/outcome"
 	"malla/httpapi/cli/screen"
 )
 
@@ -15,22 +17,22 @@ func (c JobCmd) watch(env *Env, s *session) error {
 	show := c.watchLines
 	if c.JSON {
 		show = c.watchJSON
-	} else if canDraw(env.Stdout) {
+	} else if console.CanDraw(env.Stdout) {
 		show = c.watchScreen
 	}
 	job, err := show(env, s)
 	if err != nil {
 		return err
 	}
-	return jobError(job)
+	return outcome.JobError(job)
 }
 
 // poll calls show with each state of the job until it has ended, and returns the last.
 func (c JobCmd) poll(env *Env, s *session, show func(api.Job) error) (last api.Job, err error) {
-	var outage outage
+	var outage api.Outage
 	for {
 		job, err := s.Job(env.ctx, c.Job)
-		if outage.retry(env.ctx, err) {
+		if outage.Retry(env.ctx, err) {
 			continue
 		}
 		if err != nil {
@@ -73,7 +75,7 @@ func (c JobCmd) watchLines(env *Env, s *session) (api.Job, error) {
 			display.Println(env.Stdout, jobLine(job))
 		}
 		if job.TimeSaved >= 1 {
-			display.Println(env.Stderr, savedText(job.TimeSaved))
+			display.Println(env.Stderr, outcome.SavedText(job.TimeSaved))
 		}
 		return nil
 	})

@@ -12,6 +12,8 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/fileref"
 )
 
 // JobsCmd lists conversions.
@@ -82,11 +84,11 @@ func (s *session) withRefs(ctx context.Context, jobs ...api.Job) []api.Job {
 	}
 	known, _ := s.lookUp(ctx, slices.DeleteFunc(refs, func(ref string) bool { return ref == "" })...) // without it, the names stay
 	label := func(id, name string) string {
-		f, _ := known.byID(id)
-		if id == "" || known.ref(id) == name || f.path == "" && len(known.find(name)) == 0 {
+		f, _ := known.ByID(id)
+		if id == "" || known.Ref(id) == name || f.Path == "" && len(known.Find(name)) == 0 {
 			return name
 		}
-		return labelOf(knownFile{id: id, path: f.path}.exact(), id, name)
+		return fileref.Label(fileref.File{ID: id, Path: f.Path}.Exact(), id, name)
 	}
 	jobs = slices.Clone(jobs)
 	for i, j := range jobs {
@@ -135,34 +137,15 @@ func formatSeconds(seconds float64) string {
 // watchEvery is the polling interval of --watch.
 const watchEvery = time.Second
 
-// maxOutage is how long --watch waits for a mesh that stopped answering, as in a restart or an election.
-const maxOutage = time.Minute
-
-// An outage tracks how long polling has been failing.
-type outage struct{ answered time.Time }
-
-// retry takes the result of a poll, and reports after a pause whether to repeat it. The first poll is
-// never repeated.
-func (o *outage) retry(ctx context.Context, err error) bool {
-	if err == nil {
-		o.answered = time.Now()
-	}
-	if !api.Transient(err) || time.Since(o.answered) > maxOutage {
-		return false
-	}
-	retry.Sleep(ctx, watchEvery) // the next poll reports an interrupt
-	return true
-}
-
 // watch shows the list whenever it changes. An interrupt ends it normally; a server that stays
 // unreachable is an error.
 func (c JobsCmd) watch(env *Env, s *session) error {
 	shown := map[string]string{} // job -> its JSON
-	redraw := canDraw(env.Stdout) && !c.JSON
-	var outage outage
+	redraw := console.CanDraw(env.Stdout) && !c.JSON
+	var outage api.Outage
 	for first := true; ; first = false {
 		jobs, err := c.list(env, s)
-		if outage.retry(env.ctx, err) {
+		if outage.Retry(env.ctx, err) {
 			continue
 		}
 		if env.ctx.Err() != nil {

@@ -9,6 +9,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/fileref"
 	"malla/node/library"
 )
 
@@ -44,22 +45,22 @@ func (c LsCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(items)
 	}
-	known := fileSet{}
+	known := fileref.Set{}
 	if c.Query == "" && c.Kind == "" {
-		known.addItems(items) // all namesakes are among them
+		known.AddItems(items) // all namesakes are among them
 	} else {
 		known = s.namesakes(env.ctx, items...)
 	}
 	if c.Names {
 		for _, m := range items {
-			fmt.Fprintln(env.Stdout, sanitize(known.ref(m.ID)))
+			fmt.Fprintln(env.Stdout, sanitize(known.Ref(m.ID)))
 		}
 		return nil
 	}
 	rows := [][]string{{"NAME", "KIND", "SIZE", "LENGTH", "ADDED"}}
 	var total int64
 	for _, m := range items {
-		rows = append(rows, []string{known.label(m.ID, m.Name), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
+		rows = append(rows, []string{known.Label(m.ID, m.Name), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
 		total += m.Size
 	}
 	if len(items) == 0 {
@@ -78,7 +79,7 @@ func (c LsCmd) items(env *Env, s *session) ([]api.Media, error) {
 	q := api.MediaQuery{Kind: c.Kind, Whose: c.Whose}
 	if where, isPath := library.RefPath(c.Query); isPath {
 		items, err := s.allItems(env.ctx, q, c.Query)
-		items = slices.DeleteFunc(items, func(m api.Media) bool { return pathKey(m.Path) != pathKey(where) })
+		items = slices.DeleteFunc(items, func(m api.Media) bool { return fileref.PathKey(m.Path) != fileref.PathKey(where) })
 		if err != nil || len(items) > 0 {
 			return items, err
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // NodesCmd lists, adds and removes nodes.
@@ -199,7 +200,7 @@ func (s *session) status(ctx context.Context) (status, error) {
 	st.Server, st.Node, st.Version = s.Answered(), version.Node, version.Version
 	node := s.At(st.Server) // without failover, so that another node does not answer in its name
 	if err := node.Ready(ctx); err != nil {
-		_, st.Reason = explain(err)
+		_, st.Reason = exit.Explain(err)
 	} else {
 		st.Ready = true
 	}
@@ -218,7 +219,7 @@ func (s *session) status(ctx context.Context) (status, error) {
 	}
 	st.User = me.Username
 	queue, err := s.QueueStats(ctx)
-	if isDenied(err) { // a token that may only upload
+	if api.IsDenied(err) { // a token that may only upload
 		return st, nil
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // PlayCmd opens files in a local media player.
@@ -81,7 +82,7 @@ func (c PlayCmd) items(env *Env, s *session) ([]api.Media, error) {
 		case err != nil:
 			return nil, err
 		case p.ID == "":
-			return nil, &exitError{exitNotFound, fmt.Errorf("you have no playlist %q: run malla playlist to list them", sanitize(c.Playlist))}
+			return nil, WithCode(exit.NotFound, fmt.Errorf("you have no playlist %q: run malla playlist to list them", sanitize(c.Playlist)))
 		case len(p.Entries) == 0:
 			return nil, fmt.Errorf("the playlist %q is empty", sanitize(p.Name))
 		}

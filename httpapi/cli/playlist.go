@@ -11,6 +11,7 @@ import (
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // PlaylistCmd shows and changes playlists.
@@ -65,7 +66,7 @@ func (c Remote) playlist(env *Env, ref string) (*session, api.Playlist, error) {
 	}
 	p, err := s.playlist(env, ref)
 	if err == nil && p.ID == "" {
-		err = &exitError{exitNotFound, fmt.Errorf("you have no playlist %q: run malla playlist to list them", sanitize(ref))}
+		err = WithCode(exit.NotFound, fmt.Errorf("you have no playlist %q: run malla playlist to list them", sanitize(ref)))
 	}
 	return s, p, err
 }
@@ -121,7 +122,7 @@ func (c Remote) printPlaylist(env *Env, s *session, p api.Playlist) error {
 	known := s.namesakes(env.ctx, items...)
 	rows := [][]string{{"NO", "FILE", "ARTIST", "TITLE", "LENGTH"}}
 	for i, e := range p.Entries {
-		rows = append(rows, []string{strconv.Itoa(i + 1), known.label(e.Item.ID, e.Item.Name), e.Item.Artist, e.Item.Title, formatDuration(e.Item.Duration)})
+		rows = append(rows, []string{strconv.Itoa(i + 1), known.Label(e.Item.ID, e.Item.Name), e.Item.Artist, e.Item.Title, formatDuration(e.Item.Duration)})
 	}
 	if len(p.Entries) == 0 {
 		fmt.Fprintln(env.Stderr, "The playlist is empty.")

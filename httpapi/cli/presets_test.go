@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 	"malla/node/nodetest/suite"
 )
 
@@ -52,6 +53,6 @@ func TestPresetOfAUserHidesTheBuiltInAV1(t *testing.T) {
 		r.ok("presets", "rm", "av1")
 		admin.ok("presets", "rm", "av1", "--everybody", "--server", r.mesh.Node(0).URL())
 		wantListed("built_in mkv")
-		r.fails(exitNotFound, "built-in", "presets", "rm", "av1")
+		r.fails(exit.NotFound, "built-in", "presets", "rm", "av1")
 	})
 }

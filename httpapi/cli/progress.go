@@ -7,6 +7,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"malla/httpapi/cli/console"
 	"malla/httpapi/cli/screen"
 )
 
@@ -21,7 +22,7 @@ type Progress struct {
 
 // NewProgress returns a Progress that writes to w.
 func NewProgress(w io.Writer) *Progress {
-	p := &Progress{w: w, terminal: canDraw(w), every: screen.LogEvery, lastShown: time.Now()}
+	p := &Progress{w: w, terminal: console.CanDraw(w), every: screen.LogEvery, lastShown: time.Now()}
 	if p.terminal {
 		p.every = 200 * time.Millisecond
 	}

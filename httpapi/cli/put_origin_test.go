@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/fileref"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
@@ -123,7 +124,7 @@ func TestPutFollowsOnlyItsOwnFiles(t *testing.T) {
 			all, err := f.admin.Tree(t.Context(), "")
 			var got []string
 			for _, m := range all {
-				got = append(got, lastName(m.Path))
+				got = append(got, fileref.LastName(m.Path))
 			}
 			if slices.Sort(got); err != nil || !slices.Equal(got, want) {
 				t.Fatalf("got %q, %v, want %q", got, err, want)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"malla/httpapi/api"
+	"malla/httpapi/cli/local"
 	"malla/node/e2e"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media/mediatest"
@@ -56,17 +56,14 @@ func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
 		s.ok("get", "--all", "--dir", first)
 		other.ok("put", "--as", "/", first)
 		other.ok("get", "--all", "--dir", second)
-		if got := readTakeout(filepath.Join(second, takeoutFile)).Originals; got["Versions/podcast/Music/a_podcast.mp3"] != "Music/b.flac" {
+		var takeout struct{ Originals map[string]string }
+		if err := local.ReadJSON(filepath.Join(second, "malla.json"), &takeout); err != nil {
+			t.Fatal(err)
+		}
+		if got := takeout.Originals; got["Versions/podcast/Music/a_podcast.mp3"] != "Music/b.flac" {
 			t.Errorf("got the originals %v after an export and an import", got)
 		}
 	})
-}
-
-func TestPutLearnsWhichConversionsAreOutdated(t *testing.T) {
-	files := []api.PlacedFile{{ID: "new", Path: "a.avi"}, {ID: "mp4", Path: "a.mp4", OriginalID: "old", SupersededBy: "new"}}
-	if originals, superseded := originalsOf(files, nil); originals["a.mp4"] != "a.avi" || !superseded["a.mp4"] {
-		t.Errorf("got %v and %v", originals, superseded)
-	}
 }
 
 func TestPutTakesARuleAlongWithItsFolderOnly(t *testing.T) {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -75,7 +74,7 @@ func (s *session) forgetOnceDrained(env *Env, node string, quiet bool) (err erro
 			return err
 		}
 		err = s.ForgetNode(env.ctx, node, api.Safely)
-		if refusal := (*api.Problem)(nil); !errors.As(err, &refusal) || refusal.Status != http.StatusConflict {
+		if api.StatusOf(err) != http.StatusConflict {
 			break
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+
+	"malla/httpapi/cli/exit"
 )
 
 // TestLeaveWaitsAgainAfterAnOutdatedReport uses a mock, because a real node shows its report from an earlier drain only for a moment.
@@ -34,5 +36,5 @@ func TestLeaveWaitsAgainAfterAnOutdatedReport(t *testing.T) {
 	refusals.Store(1)
 	s.ok("nodes", "leave", "two")
 	refusals.Store(100)
-	s.fails(exitFailed, "stores files", "nodes", "leave", "two")
+	s.fails(exit.Failed, "stores files", "nodes", "leave", "two")
 }

@@ -11,6 +11,7 @@ import (
 	"malla/blobs/files"
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/fileref"
 	"malla/node/library"
 )
 
@@ -32,7 +33,7 @@ func (s *session) allItems(ctx context.Context, q api.MediaQuery, refs ...string
 }
 
 // lookUp returns a set with at least the items that refs could mean. It skips folders.
-func (s *session) lookUp(ctx context.Context, refs ...string) (fileSet, error) {
+func (s *session) lookUp(ctx context.Context, refs ...string) (fileref.Set, error) {
 	var batches [][]string
 	room := 0
 	for _, ref := range refs {
@@ -48,13 +49,13 @@ func (s *session) lookUp(ctx context.Context, refs ...string) (fileSet, error) {
 	if len(batches) > 1 && s.ignoresRefs(ctx) {
 		batches = [][]string{nil}
 	}
-	set := fileSet{}
+	set := fileref.Set{}
 	for _, batch := range batches {
 		items, err := s.allItems(ctx, api.MediaQuery{Whose: "all"}, batch...)
-		if err != nil && !isNotFound(err) {
+		if err != nil && !api.IsNotFound(err) {
 			return nil, err
 		}
-		set.addItems(items)
+		set.AddItems(items)
 	}
 	return set, nil
 }
@@ -67,7 +68,7 @@ func (s *session) ignoresRefs(ctx context.Context) bool {
 
 // namesakes returns a set for printing references to items. If the node does not answer, the set is
 // empty, and the references are IDs.
-func (s *session) namesakes(ctx context.Context, items ...api.Media) fileSet {
+func (s *session) namesakes(ctx context.Context, items ...api.Media) fileref.Set {
 	var names []string
 	for _, m := range items {
 		if m.Owner == "" {
@@ -77,7 +78,7 @@ func (s *session) namesakes(ctx context.Context, items ...api.Media) fileSet {
 	set, _ := s.lookUp(ctx, names...)
 	for _, m := range items {
 		if set != nil && m.Kind == state.Sidecar {
-			set.add(knownFile{id: m.ID, path: m.Path})
+			set.Add(fileref.File{ID: m.ID, Path: m.Path})
 		}
 	}
 	return set
@@ -85,23 +86,23 @@ func (s *session) namesakes(ctx context.Context, items ...api.Media) fileSet {
 
 // idOf returns the ID of the only file that ref could mean. known is the result of lookUp for it.
 // An unknown name or ID is returned unchanged, for the node to find or refuse.
-func (s *session) idOf(ctx context.Context, known fileSet, ref string) (string, error) {
-	found := known.find(ref)
+func (s *session) idOf(ctx context.Context, known fileref.Set, ref string) (string, error) {
+	found := known.Find(ref)
 	switch where, isPath := library.RefPath(files.ReadableName(ref)); {
 	case len(found) > 1:
 		return "", ambiguous(found)
 	case len(found) == 1:
-		return found[0].id, nil
+		return found[0].ID, nil
 	case isPath:
 		return s.idInFolder(ctx, where)
 	}
 	return ref, nil
 }
 
-func ambiguous(found []knownFile) error {
+func ambiguous(found []fileref.File) error {
 	var lines []string
 	for _, f := range found {
-		lines = append(lines, labelOf(f.exact(), f.id, cmp.Or(f.path, f.name)))
+		lines = append(lines, fileref.Label(f.Exact(), f.ID, cmp.Or(f.Path, f.Name)))
 	}
 	if slices.Sort(lines); len(lines) > maxNamesakes {
 		lines = append(lines[:maxNamesakes], "and more")
@@ -111,26 +112,26 @@ func ambiguous(found []knownFile) error {
 
 // idInFolder finds a file that lists of items leave out, such as a cover, by its normalized path.
 func (s *session) idInFolder(ctx context.Context, path string) (string, error) {
-	in, err := s.Folder(ctx, strings.TrimSuffix(path, lastName(path)))
+	in, err := s.Folder(ctx, strings.TrimSuffix(path, fileref.LastName(path)))
 	if err != nil {
 		return "", err
 	}
-	set := fileSet{}
-	set.addItems(in.Items)
+	set := fileref.Set{}
+	set.AddItems(in.Items)
 	for _, f := range in.Files {
-		set.add(knownFile{id: f.ID, path: f.Path})
+		set.Add(fileref.File{ID: f.ID, Path: f.Path})
 	}
-	if found := set.find("/" + path); len(found) == 1 {
-		return found[0].id, nil
+	if found := set.Find("/" + path); len(found) == 1 {
+		return found[0].ID, nil
 	}
 	return "", api.StatusProblem(http.StatusNotFound, "there is no file with that path in your library")
 }
 
 // item is like idOf, but returns the file.
-func (s *session) item(ctx context.Context, known fileSet, ref string) (api.Media, error) {
+func (s *session) item(ctx context.Context, known fileref.Set, ref string) (api.Media, error) {
 	id, err := s.idOf(ctx, known, ref)
-	if isNotFound(err) && s.script { // lists leave out what a token may not see
-		if _, refused := s.Info(ctx, lastName(ref)); isDenied(refused) {
+	if api.IsNotFound(err) && s.script { // lists leave out what a token may not see
+		if _, refused := s.Info(ctx, fileref.LastName(ref)); api.IsDenied(refused) {
 			err = refused
 		}
 	}

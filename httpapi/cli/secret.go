@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -67,8 +66,7 @@ func (c SecretRotateCmd) Run(env *Env, s *session) error {
 				last = line
 			}
 		})
-		var refused *api.Problem
-		if c.EndSessions && errors.As(err, &refused) && refused.Status == http.StatusUnauthorized {
+		if c.EndSessions && api.StatusOf(err) == http.StatusUnauthorized {
 			err, st.Phase = nil, "settled" // this command's session ended along with all others
 		}
 		if err != nil {

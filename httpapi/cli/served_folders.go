@@ -13,6 +13,8 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/exit"
 )
 
 // FoldersCmd manages the folders that nodes serve from their own machines. It is for
@@ -127,7 +129,7 @@ func (c FoldersAddCmd) Run(env *Env, s *session) error {
 			return err
 		}
 		if s.Answered() != s.server { // on another node, the path means another folder
-			return WithCode(exitUnavailable, fmt.Errorf("no answer from %s: start it, or name the node that has the folder with --node", s.server))
+			return WithCode(exit.Unavailable, fmt.Errorf("no answer from %s: start it, or name the node that has the folder with --node", s.server))
 		}
 		s.Client = s.At(s.server)
 		if ask.Dir, err = filepath.Abs(c.Dir); err != nil {
@@ -313,7 +315,7 @@ func (c FoldersRmCmd) remove(env *Env, s *session, dir string) (done string, err
 // waitCopied waits until other nodes have copied the files of a folder, showing progress. It
 // returns the files that will not be copied.
 func (s *session) waitCopied(env *Env, f api.Source, quiet bool) (api.Uncopied, error) {
-	bar := env.percentBar(f.Dir, quiet)
+	bar := console.Output{Stderr: env.Stderr, JSON: quiet}.PercentBar(f.Dir)
 	defer bar.Clear()
 	most := int64(1)
 	return s.WaitCopied(env.ctx, f.ID, func(left api.Uncopied) {

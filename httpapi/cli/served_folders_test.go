@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -72,7 +73,7 @@ func TestAddingAMissingFolderFails(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		f := newServed(t)
 		dir := filepath.Join(t.TempDir(), "missing")
-		f.shell.fails(exitFailed, "cannot read "+dir, "folders", "add", dir, "--node", f.node.Name())
+		f.shell.fails(exit.Failed, "cannot read "+dir, "folders", "add", dir, "--node", f.node.Name())
 
 		lays(t, filepath.Join(dir, "late.wav"), tone(1, 220))
 		nodetest.Eventually(t, "the folder is scanned once it exists", func() error { return f.plays("late.wav", 220) })
@@ -123,8 +124,8 @@ func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 		if out, want := f.shell.ok("status"), "1 external folder has files that are only on "+name; !strings.Contains(out, want) {
 			t.Errorf("status: %q, want %q in it", out, want)
 		}
-		f.shell.fails(exitFailed, "alone.wav", "folders", "rm", dir)
-		f.shell.fails(exitFailed, "alone.wav", "nodes", "leave", name)
+		f.shell.fails(exit.Failed, "alone.wav", "folders", "rm", dir)
+		f.shell.fails(exit.Failed, "alone.wav", "nodes", "leave", name)
 		var p *httpapi.Problem
 		if err := f.admin.ForgetNode(t.Context(), name, httpapi.Safely); !errors.As(err, &p) || p.Status != http.StatusConflict ||
 			!strings.Contains(p.Detail, "alone.wav") {

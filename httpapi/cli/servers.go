@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/httpapi/cli/local"
 )
 
 // checkServers is like [checkServer] for a list that is separated by commas. If one address has
@@ -61,7 +63,7 @@ func (s *session) tokenKey() string {
 
 // readTokenNodes returns the entries of nodes.json, or none if it cannot be read.
 func (c *config) readTokenNodes() (all map[string]tokenNodes) {
-	if c.saveErr != nil || readJSON(filepath.Join(c.dir, "nodes.json"), &all) != nil || all == nil {
+	if c.saveErr != nil || local.ReadJSON(filepath.Join(c.dir, "nodes.json"), &all) != nil || all == nil {
 		return map[string]tokenNodes{}
 	}
 	return all
@@ -75,5 +77,5 @@ func (s *session) saveTokenNodes(others []string) {
 	}
 	maps.DeleteFunc(all, func(_ string, n tokenNodes) bool { return time.Since(n.Saved) > keepTokenNodes })
 	all[s.tokenKey()] = tokenNodes{s.MeshID, others, time.Now().UTC()}
-	_ = writeJSON(filepath.Join(s.config.dir, "nodes.json"), all)
+	_ = local.WriteJSON(filepath.Join(s.config.dir, "nodes.json"), all)
 }

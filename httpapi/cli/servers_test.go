@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -88,7 +89,7 @@ func TestFailoverWithAToken(t *testing.T) {
 		learned.ok("ls", "-s", first)
 		m.Node(0).Kill()
 		learned.ok("ls", "-s", first)
-		fresh.fails(exitUnavailable, "no answer", "ls", "-s", first)
+		fresh.fails(exit.Unavailable, "no answer", "ls", "-s", first)
 		fresh.ok("put", nodetest.File(t, "a.wav", tone(1, 440)), "-s", both)
 		s.ok("share", "/a.wav", "-s", both) // it has its path at once
 		if saved, err := os.ReadFile(filepath.Join(learned.env.ConfigDir, "nodes.json")); err != nil || bytes.Contains(saved, []byte(learned.env.Token)) {
@@ -113,7 +114,7 @@ func TestFailoverFromAFrozenNode(t *testing.T) {
 		if out := s.ok("get", "long.wav", "-o", "-", "-s", at("GET /media/{id}")); out != string(long) {
 			t.Errorf("got %d bytes, want %d", len(out), len(long))
 		}
-		s.fails(exitUnavailable, "may have been made", "presets", "save", "car", "mp3", "-s", at("POST /presets"))
+		s.fails(exit.Unavailable, "may have been made", "presets", "save", "car", "mp3", "-s", at("POST /presets"))
 		s.ok("convert", "short.wav", "mp3", "-s", at("POST /convert"))
 		jobs := strings.Split(strings.TrimSpace(user.ok("jobs")), "\n")[1:]
 		if len(jobs) != 1 {
@@ -121,7 +122,7 @@ func TestFailoverFromAFrozenNode(t *testing.T) {
 		}
 		job := strings.Fields(jobs[0])[0]
 		s.ok("cancel", job, "-s", at("GET /version"))
-		s.fails(exitFailed, "canceled", "job", job, "--watch", "-s", at("GET /jobs/{id}"))
+		s.fails(exit.Failed, "canceled", "job", job, "--watch", "-s", at("GET /jobs/{id}"))
 	})
 }
 
@@ -161,10 +162,10 @@ func TestFailoverSendsNoSessionToAnotherMesh(t *testing.T) {
 		nd, saved, unknown := nodetest.New(t, 1).Node(0), other(), other()
 		s := signUpAt(t, nd.URL()+","+saved)
 		s.ok("ls", "-s", unknown+","+nd.URL())
-		s.fails(exitUnavailable, "not in the mesh", "ls", "-s", saved)
+		s.fails(exit.Unavailable, "not in the mesh", "ls", "-s", saved)
 		list := nd.URL() + "," + unknown
 		nd.Kill()
-		s.fails(exitUnavailable, "no answer", "ls", "-s", list)
+		s.fails(exit.Unavailable, "no answer", "ls", "-s", list)
 	})
 }
 
@@ -176,7 +177,7 @@ func TestWatchOutlastsARestartAndFailsForACanceledJob(t *testing.T) {
 		s.ok("put", nodetest.File(t, "a.wav", tone(1, 440)))
 		done := make(chan struct{}, 2)
 		wait := func(args ...string) {
-			s.fails(exitFailed, "was canceled", args...)
+			s.fails(exit.Failed, "was canceled", args...)
 			done <- struct{}{}
 		}
 		go wait("convert", "a.wav", "mp3", "--wait")
@@ -227,7 +228,7 @@ func TestFailoverSendsNoTokenToAnAddressThatCannotBeChecked(t *testing.T) {
 				s := newShell(t)
 				s.env.Token = "token"
 				for range 2 {
-					s.fails(exitUnavailable, "", "play", "--print", "a.wav", "-s", first.URL)
+					s.fails(exit.Unavailable, "", "play", "--print", "a.wav", "-s", first.URL)
 				}
 				if got, want := hasToken.Load(), mesh != ""; got != want {
 					t.Errorf("the second address has the token: got %v, want %v", got, want)

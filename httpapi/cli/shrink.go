@@ -7,6 +7,7 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // ShrinkCmd continues a mesh of two nodes with one.
@@ -55,7 +56,7 @@ func (c ShrinkCmd) Run(env *Env, s *session) error {
 				sanitize(done.Removed))
 		}
 		if !retry.Sleep(ctx, 200*time.Millisecond) {
-			return WithCode(exitUnavailable, fmt.Errorf("the node is not back yet: see its log: %w", ctx.Err()))
+			return WithCode(exit.Unavailable, fmt.Errorf("the node is not back yet: see its log: %w", ctx.Err()))
 		}
 	}
 }

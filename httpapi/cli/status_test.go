@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -61,7 +62,7 @@ func TestStatusWhileNodesDie(t *testing.T) {
 
 		mesh.Node(1).Kill()
 		nodetest.Eventually(t, "the last node is cut off", func() error {
-			if _, _, code := s.run("", "ls"); code != exitUnavailable {
+			if _, _, code := s.run("", "ls"); code != exit.Unavailable {
 				return fmt.Errorf("malla ls exits with %d", code)
 			}
 			return nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
@@ -90,7 +91,7 @@ func TestSyncKeepsAFolderInStep(t *testing.T) {
 		if err := errors.Join(os.Rename(dir, away), os.Mkdir(dir, 0o700)); err != nil {
 			t.Fatal(err)
 		}
-		s.fails(exitFailed, "is empty", "put", "--follow", dir)
+		s.fails(exit.Failed, "is empty", "put", "--follow", dir)
 		for n := range 30 {
 			write(fmt.Sprintf("many/%d.txt", n), []byte{byte(n)})
 		}

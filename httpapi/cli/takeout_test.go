@@ -32,7 +32,7 @@ func contents(t *testing.T, dir string) []string {
 		info, err := d.Info()
 		rel, _ := filepath.Rel(dir, path)
 		text := filepath.ToSlash(rel) + " " + string(data)
-		if !strings.HasPrefix(rel, listsFolder) && rel != takeoutFile { // which were written anew
+		if !strings.HasPrefix(rel, "Playlists") && rel != "malla.json" { // which were written anew
 			text += info.ModTime().UTC().Truncate(time.Millisecond).String()
 		}
 		all = append(all, text)

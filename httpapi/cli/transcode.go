@@ -2,17 +2,17 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/local"
+	"malla/httpapi/cli/transcode"
 )
 
 // TranscodeCmd converts local files on the mesh, and writes the results to local files.
@@ -54,6 +54,9 @@ the command uses this machine, and with --invite any other that joins it.
 ` + formatsHelp(c.known)
 }
 
+// LocalFiles lets a [TempNode] read sources where they are.
+type LocalFiles = transcode.LocalFiles
+
 // A TempNode is a node that runs for one command.
 type TempNode struct {
 	URL, Token string
@@ -71,7 +74,7 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	if ask.Options, err = conversionOptions(c.Flags, c.Option); err != nil {
 		return err
 	}
-	plan, err := newTranscodePlan(c.Source, c.Destination)
+	plan, err := transcode.NewPlan(c.Source, c.Destination)
 	if err != nil {
 		return err
 	}
@@ -88,40 +91,47 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	if err != nil {
 		return err
 	}
-	if ask.OutputFormat, err = c.format(plan.intoFolder); err != nil {
+	if ask.OutputFormat, err = c.format(plan.IntoFolder()); err != nil {
 		return err
 	}
-	plan.format, plan.extensions = ask.OutputFormat, c.known.Extensions
-	t := newTranscoder(env, s, plan, ask, c)
-	if t.finder, err = newSubtitleFinder(c, plan); err != nil {
+
+	t, err := transcode.New(plan, transcode.Options{
+		Request: ask, PresetOptions: c.savedOptions, Conversions: c.known,
+		SubtitleFiles: c.SubtitleFile, ExternalSubtitles: c.ExternalSubtitles, Overwrite: c.Overwrite, Strict: c.Strict,
+		StateDir: s.config.dir, Output: c.output(env),
+	})
+	if err != nil {
 		return err
 	}
-	code := ""
+
+	mesh, code := transcode.Mesh{Client: s.Client}, ""
 	if s.Client == nil {
 		node, failed := c.startNode(env)
 		if failed != nil {
 			return fmt.Errorf("start a temporary node: %w", failed)
 		}
-		code = node.Code
-		s.Client, t.alone, t.local = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true, node.Files
+		s.Client = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}
+		mesh, code = transcode.Mesh{Client: s.Client, Temporary: true, Files: node.Files}, node.Code
 		defer func() {
-			unused := node.Resumed && (err != nil || c.Estimate || c.DryRun) // this command may not have got to the earlier work
+			mayHaveSkipped := err != nil || c.Estimate || c.DryRun // this command may not have got to the earlier work
+			unused := node.Resumed && mayHaveSkipped
 			if left, failed := s.TempFiles(env.ctx); failed == nil && len(left) == 0 {
 				unused = false
 			}
-			err = errors.Join(err, node.Stop(unused || t.resumable.Load() || env.ctx.Err() != nil))
+			err = errors.Join(err, node.Stop(unused || t.Resumable() || env.ctx.Err() != nil))
 		}()
 	}
-	if err := checkConversion(env.ctx, s, ask); err != nil {
+	if err := t.Connect(env.ctx, mesh); err != nil {
 		return err
 	}
+
 	if c.DryRun {
-		return t.dryRun(env.ctx)
+		return t.DryRun(env.ctx)
 	}
 	if c.Invite {
 		inviteHelpers(env, s, code)
 	}
-	return t.run(env.ctx)
+	return t.Run(env.ctx)
 }
 
 // learnPreset adds the saved preset that --purpose names, if there is one, to the known purposes. It hides a built-in one.
@@ -153,11 +163,11 @@ func (c TranscodeCmd) format(intoFolder bool) (string, error) {
 	}
 	flag, ext := strings.ToLower(strings.TrimPrefix(c.Format, ".")), ""
 	if !intoFolder {
-		ext = extensionOf(c.Destination)
+		ext = local.Extension(c.Destination)
 		ext = cmp.Or(formatAliases[ext], ext)
 	}
 	purpose := slices.IndexFunc(c.known.Purposes, func(p api.Purpose) bool { return strings.EqualFold(p.Name, c.Purpose) })
-	switch choices := joinWords(names, "or"); {
+	switch choices := console.JoinWords(names, "or"); {
 	case c.Purpose != "" && purpose < 0:
 		return "", Usage("--purpose %q is unknown: malla transcode --help lists the purposes", c.Purpose)
 	case flag != "" && !slices.Contains(names, flag):
@@ -172,32 +182,4 @@ func (c TranscodeCmd) format(intoFolder bool) (string, error) {
 		return "", Usage("the format is missing: add --format with %s", choices)
 	}
 	return c.known.Purposes[purpose].Format, nil
-}
-
-// extensionOf returns the extension of a file in lower case, without the dot.
-func extensionOf(path string) string {
-	return strings.ToLower(strings.TrimPrefix(filepath.Ext(path), "."))
-}
-
-// checkConversion finds wrong options and missing rights before anything is uploaded.
-func checkConversion(ctx context.Context, s *session, ask api.ConvertRequest) error {
-	err := s.CheckConversion(ctx, ask)
-	switch statusOf(err) {
-	case http.StatusBadRequest:
-		return WithCode(ExitUsage, err)
-	case http.StatusNotFound, http.StatusMethodNotAllowed:
-		return fmt.Errorf("%s is too old for malla transcode: upgrade it, or use malla put and malla convert", s.Answered())
-	}
-	if err == nil && !ask.Estimate {
-		_, err = s.TempFiles(ctx) // needs the same scope as the download
-	}
-	return err
-}
-
-// statusOf returns the HTTP status of an error response, or 0 for any other error.
-func statusOf(err error) int {
-	if p, ok := errors.AsType[*api.Problem](err); ok {
-		return p.Status
-	}
-	return 0
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/local"
 )
 
 // startNode starts the node for a command without a mesh, and says how more machines could help.
@@ -22,7 +24,7 @@ func (c TranscodeCmd) startNode(env *Env) (TempNode, error) {
 	if c.Invite && !c.DryRun && env.StartInvitingNode != nil {
 		start = env.StartInvitingNode
 	}
-	return start(env.ctx, digestOf(cacheKey(c.Source), cacheKey(c.Destination)))
+	return start(env.ctx, local.ShortHash(local.Key(c.Source), local.Key(c.Destination)))
 }
 
 // nodeNearby returns the URL of the node that malla serve would start here, and whether that runs.
@@ -43,12 +45,12 @@ func inviteHelpers(env *Env, s *session, code string) {
 	const hours = 24
 	if code == "" {
 		made, err := s.CreateJoinCodeFor(env.ctx, api.JoinCodeRequest{ConvertOnly: true, Hours: hours})
-		if isDenied(err) {
+		if api.IsDenied(err) {
 			fmt.Fprintln(env.Stderr, "--invite: only an administrator who has logged in can add computers: ask for a code from malla nodes invite --convert-only")
 			return
 		}
 		if err != nil {
-			_, why := explain(err)
+			_, why := exit.Explain(err)
 			fmt.Fprintln(env.Stderr, "--invite:", sanitize(why))
 			return
 		}

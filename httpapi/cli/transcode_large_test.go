@@ -22,6 +22,7 @@ import (
 
 	"malla/cluster/transport"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest"
@@ -380,7 +381,7 @@ func TestLargeFilmHasItsAudioEncodedDuringItsUpload(t *testing.T) {
 			})
 			if event == "the command stops" {
 				f.env.ctx = ctx
-				f.fails(exitInterrupted, "To resume", append([]string{"transcode", f.at("a.mkv"), f.at("b.mp4")}, splitFilm...)...)
+				f.fails(exit.Interrupted, "To resume", append([]string{"transcode", f.at("a.mkv"), f.at("b.mp4")}, splitFilm...)...)
 				f.env.ctx = t.Context()
 			}
 			job := f.transcodeJob("a.mkv", "b.mp4", splitFilm...)
@@ -548,7 +549,7 @@ func TestLargeFilmResumesAfterEachPhase(t *testing.T) {
 				ctx, interrupt := context.WithCancel(t.Context())
 				f.during(phase, func(int) { interrupt() })
 				f.env.ctx = ctx
-				f.fails(exitInterrupted, "To resume", append([]string{"transcode", f.at("a.mkv"), f.at(resultOf(phase))}, splitFilm...)...)
+				f.fails(exit.Interrupted, "To resume", append([]string{"transcode", f.at("a.mkv"), f.at(resultOf(phase))}, splitFilm...)...)
 				f.env.ctx = t.Context()
 				time.Sleep(5 * time.Minute) // simulated
 				if busy := f.mesh.Node(0).Busy() + f.mesh.Node(1).Busy(); busy > 0 {
@@ -583,7 +584,7 @@ func TestLargeFilmThatChangesDuringItsUploadFails(t *testing.T) {
 						t.Error(err)
 					}
 				})
-				f.fails(exitFailed, "changed during the conversion", append([]string{"transcode", f.at("a.mkv"), f.at("b.mkv")}, splitFilm...)...)
+				f.fails(exit.Failed, "changed during the conversion", append([]string{"transcode", f.at("a.mkv"), f.at("b.mkv")}, splitFilm...)...)
 				f.wantNothingBut("a.mkv")
 			})
 		})
@@ -606,7 +607,7 @@ func TestLargeFilmThatChangesKeepsNoSegmentsOfAFailedJob(t *testing.T) {
 			})
 			lays(t, r.at("a.mkv"), []byte("changed"))
 		})
-		r.fails(exitFailed, "changed during the conversion", append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, splitFinely...)...)
+		r.fails(exit.Failed, "changed during the conversion", append([]string{"transcode", r.at("a.mkv"), r.at("b.mkv")}, splitFinely...)...)
 		r.wantEmptyMesh()
 	}, func(_ int, cfg *node.Config) { cfg.FFmpeg = tools })
 }
@@ -654,7 +655,7 @@ func TestLargeFilmIsRefusedAtOnceByASmallDisk(t *testing.T) {
 		if err := os.Truncate(f.at("a.mkv"), 1e12); err != nil {
 			t.Fatal("the test needs sparse files:", err)
 		}
-		if f.fails(exitFailed, "1.0 TB", "transcode", f.at("a.mkv"), f.at("b.mp4")); f.gone.Load() != 0 {
+		if f.fails(exit.Failed, "1.0 TB", "transcode", f.at("a.mkv"), f.at("b.mp4")); f.gone.Load() != 0 {
 			t.Errorf("got %d bytes sent, want none", f.gone.Load())
 		}
 	})

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"net/http"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/cli/exit"
 	"malla/node/nodetest/suite"
 )
 
@@ -32,7 +32,7 @@ func (o olderSaveSpace) RoundTrip(req *http.Request) (*http.Response, error) {
 // wantStatuses converts the folder in with save-space, and compares the status of each source.
 func (r *transcodeRig) wantStatuses(when string, want map[string]string) {
 	r.t.Helper()
-	results, _ := r.transcodeLines(exitDone, r.at("in"), r.at("out"), "--purpose", "save-space", "--preset", "ultrafast")
+	results, _ := r.transcodeLines(exit.Done, r.at("in"), r.at("out"), "--purpose", "save-space", "--preset", "ultrafast")
 	for name, status := range want {
 		if got := results[r.at("in/"+name)].Status; got != status {
 			r.t.Errorf("%s: got %s %s, want it %s", when, name, got, status)
@@ -73,13 +73,11 @@ func TestReviewSendsOnlyTheStartOfALargeSource(t *testing.T) {
 		r.makeMedia("in/a.mkv", tinyVideo+tinyAudio+padded)
 		r.makeMedia("in/index_at_end.mp4", tinyVideo+tinyAudio+padded)
 		r.wantStatuses("at first", map[string]string{"a.mkv": "converted"})
-		records := transcodeRecords{dir: filepath.Join(r.env.ConfigDir, "transcoded")}
 		for name, sendsAll := range map[string]bool{"a.mkv": false, "index_at_end.mp4": true} {
 			result := r.at("out/" + strings.TrimSuffix(name, filepath.Ext(name)) + ".mkv")
-			old := records.find(result)
-			old.Reviewed = ""
+			r.dropFromRecord(result, `,"reviewed":"final"`)
 			source, err := os.Stat(r.at("in/" + name))
-			if err := errors.Join(err, records.add(result, old)); err != nil {
+			if err != nil {
 				t.Fatal(err)
 			}
 			r.uploaded.Store(0)

@@ -7,24 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"malla/httpapi/cli/exit"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
-
-func TestSubtitleFilesAreFoundBesideTheirFilm(t *testing.T) {
-	dir := t.TempDir() + "/"
-	for _, name := range []string{"Film.mkv", "Film.srt", "film.EN.forced.ass", "Film 2.mkv", "Film 2.srt", "Filmed.srt", "Film.de.sub", "Film.de.idx",
-		"Film III.srt", "Film.4.1985.en.srt",
-		"Film.fr.sub", "Film.sup", "._Film.srt", "Film.nfo", "Subs/Film.es.vtt", "Subs/English.srt", "Subs/Film/2_Italian.srt"} {
-		lays(t, dir+name, nil)
-	}
-	texts, images := (&subtitleFinder{extensions: []string{"mkv"}}).beside(dir + "Film.mkv")
-	got := strings.ReplaceAll(strings.Join(texts, ",")+" | "+strings.Join(images, ","), dir, "")
-	if want := "Film.fr.sub,Film.srt,film.EN.forced.ass,Subs/Film.es.vtt,Subs/Film/2_Italian.srt | Film.de.sub,Film.sup"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
 
 // brightPixels makes FFmpeg write 32 bytes for each frame, which say how much of each area is bright.
 const brightPixels = `-vf lut=y=16+219*gt(val\,128),scale=8:4:flags=area -fps_mode passthrough -pix_fmt gray -f rawvideo`
@@ -78,8 +65,8 @@ func TestSubtitleFilesAreAdded(t *testing.T) {
 		r.wantText("part.mkv", "-map 0:s:0 -c copy -f ass", "0:00:01.0")
 
 		lays(t, r.at("in/Film.es.srt"), []byte("no times"))
-		r.fails(exitFailed, "other options", folder...)
-		r.fails(exitFailed, `cannot use "Film.es.srt"`, append(folder, "--overwrite")...)
+		r.fails(exit.Failed, "other options", folder...)
+		r.fails(exit.Failed, `cannot use "Film.es.srt"`, append(folder, "--overwrite")...)
 		r.fails(ExitUsage, "no such file", "transcode", r.at("in/Film.mkv"), r.at("x.mkv"), "--subtitle-file", r.at("none.srt"))
 		r.fails(ExitUsage, "choose a video format", "transcode", r.at("in/Film.mkv"), r.at("x.mp3"), srt)
 		r.fails(ExitUsage, "for one film", "transcode", r.at("in"), r.at("x"), "--format", "mkv", srt)

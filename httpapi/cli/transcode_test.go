@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -20,6 +19,8 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/local"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/mount"
@@ -78,7 +79,7 @@ func (r *transcodeRig) interrupt(s *shell, request string, args ...string) {
 	ctx, cancel := context.WithCancel(r.t.Context())
 	r.before(request, cancel)
 	s.env.ctx = ctx
-	s.fails(exitInterrupted, "To resume", args...)
+	s.fails(exit.Interrupted, "To resume", args...)
 	s.env.ctx = r.t.Context()
 }
 
@@ -139,7 +140,7 @@ func TestTranscodeMirrorsAFolder(t *testing.T) {
 		for _, summary := range []string{"Converted 3 files", "Already finished: 3 files"} {
 			out, said, code := r.run("", "transcode", r.at("in"), r.at("out"), "--format", "flac")
 			for _, want := range []string{summary, "bad.mp3: ", "twice.wav: another source also becomes", "2 of 5 files failed", "not audio or video (1)"} {
-				if code != exitFailed || !strings.Contains(said, want) || strings.Contains(out+said, "\x1b") {
+				if code != exit.Failed || !strings.Contains(said, want) || strings.Contains(out+said, "\x1b") {
 					t.Errorf("got %d, %q, want %q", code, said, want)
 				}
 			}
@@ -157,7 +158,7 @@ func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav", "a.mp3")
 		command := []string{"transcode", r.at("a.wav"), r.at("a.mp3")}
-		r.fails(exitFailed, "exists: add --overwrite", command...)
+		r.fails(exit.Failed, "exists: add --overwrite", command...)
 		if err := os.Chmod(r.at("a.mp3"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -169,12 +170,12 @@ func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
 		if out, want := r.ok(append(command, "--overwrite", "--json")...), `"status":"skipped"`; !strings.Contains(out, want) {
 			t.Errorf("the second run: %s, want %q in it", out, want)
 		}
-		r.fails(exitFailed, "other options", append(command, "--bitrate", "64k")...)
+		r.fails(exit.Failed, "other options", append(command, "--bitrate", "64k")...)
 		lays(t, r.at("a.wav"), tone(0.3, 999)) // with the same size and time
-		r.fails(exitFailed, "another source", command...)
+		r.fails(exit.Failed, "another source", command...)
 
 		r.before("GET /temp-files/", func() { lays(t, r.at("b.mp3"), []byte("mine")) })
-		r.fails(exitFailed, "written it meanwhile", "transcode", r.at("a.wav"), r.at("b.mp3"))
+		r.fails(exit.Failed, "written it meanwhile", "transcode", r.at("a.wav"), r.at("b.mp3"))
 		if r.wantFiles(".", "a.wav", "a.mp3", "b.mp3"); r.contents(".")["b.mp3"] != "mine" {
 			t.Error("b.mp3 was replaced")
 		}
@@ -194,7 +195,7 @@ func TestTranscodeNeverChangesASource(t *testing.T) {
 			{"in/a.wav", "in/a.wav", "wav"}, {"in/a.wav", "alias", "wav"}, {"same.wav", "in/a.wav", "wav"},
 			{"in", "alias", "flac"}, {"in", "in/sub", "flac"}, {"links", "far", "flac"}, {"top", "top", "flac"},
 		} {
-			r.fails(exitFailed, "among the sources", "transcode", r.at(c[0]), r.at(c[1]), "-f", c[2], "--overwrite")
+			r.fails(exit.Failed, "among the sources", "transcode", r.at(c[0]), r.at(c[1]), "-f", c[2], "--overwrite")
 		}
 		now := r.contents(".")
 		if delete(now, "far/y.flac"); !maps.Equal(sources, now) {
@@ -209,7 +210,7 @@ func TestTranscodeNoticesDestinationsThatALinkJoins(t *testing.T) {
 		if err := os.Symlink("x", r.at("out/y")); err != nil {
 			t.Fatal(err)
 		}
-		r.fails(exitFailed, "another source also becomes", "transcode", r.at("in"), r.at("out"), "-f", "flac", "--overwrite")
+		r.fails(exit.Failed, "another source also becomes", "transcode", r.at("in"), r.at("out"), "-f", "flac", "--overwrite")
 	})
 }
 
@@ -221,7 +222,7 @@ func TestTranscodeIntoTheSourceFolder(t *testing.T) {
 			r.ok("transcode", r.at("one"), r.at("one/small"), "-f", "wav")
 			r.ok("transcode", r.at("two"), r.at("two"), "-f", "flac")
 		}
-		r.fails(exitFailed, "move or delete it", "transcode", r.at("two"), r.at("two"), "-f", "flac", "--channels", "2", "--overwrite")
+		r.fails(exit.Failed, "move or delete it", "transcode", r.at("two"), r.at("two"), "-f", "flac", "--channels", "2", "--overwrite")
 		r.wantFiles(".", "one/a.wav", "one/small/a.wav", "two/a.wav", "two/a.flac")
 	})
 }
@@ -260,7 +261,7 @@ func TestTranscodeKeepsAResultThatBecameTheOriginal(t *testing.T) {
 		r.ok("transcode", r.dir, r.dir, "-f", "flac") // nothing to do
 		r.ok("transcode", r.at("a.flac"), r.at("a.wav"), "--to", "0.1")
 		before := r.contents(".")
-		if r.fails(exitFailed, "only copy", "transcode", r.dir, r.dir, "-f", "flac", "--overwrite"); !maps.Equal(before, r.contents(".")) {
+		if r.fails(exit.Failed, "only copy", "transcode", r.dir, r.dir, "-f", "flac", "--overwrite"); !maps.Equal(before, r.contents(".")) {
 			t.Error("a.flac was replaced")
 		}
 	})
@@ -276,9 +277,9 @@ func TestTranscodeRefusesMistakesBeforeTheUpload(t *testing.T) {
 			words := strings.Fields(args)
 			r.fails(ExitUsage, want, append([]string{"transcode", r.at("a.wav"), r.at(words[0])}, words[1:]...)...)
 		}
-		r.fails(exitNotFound, "no such file", "transcode", r.at("none.wav"), r.at("b.mp3"))
+		r.fails(exit.NotFound, "no such file", "transcode", r.at("none.wav"), r.at("b.mp3"))
 		r.fails(ExitUsage, "choose a folder", "transcode", r.dir, r.at("a.wav"))
-		r.fails(exitFailed, "cannot write to", "transcode", r.at("a.wav"), r.at("a.wav/b.mp3"))
+		r.fails(exit.Failed, "cannot write to", "transcode", r.at("a.wav"), r.at("a.wav/b.mp3"))
 		if r.wantFiles(".", "a.wav"); r.uploaded.Load() != 0 {
 			t.Error("the file was uploaded")
 		}
@@ -294,32 +295,11 @@ func TestTranscodeNoticesAChangedSource(t *testing.T) {
 		}{{"POST /files/", 1, 0.5}, {"PATCH /files/", 600, 1}, {"GET /jobs/", 1, 2}, {"GET /temp-files/", 1, 1}} {
 			lays(t, r.at("a.wav"), tone(c.before, 440))
 			r.before(c.request, func() { lays(t, r.at("a.wav"), tone(c.after, 220)) })
-			r.fails(exitFailed, "changed during the conversion", "transcode", r.at("a.wav"), r.at("a.flac"))
+			r.fails(exit.Failed, "changed during the conversion", "transcode", r.at("a.wav"), r.at("a.flac"))
 			r.wantFiles(".", "a.wav")
 			r.wantEmptyMesh()
 		}
 	})
-}
-
-func TestTranscodeTakesAnUnreadableSourceForARemovedOne(t *testing.T) {
-	from := filepath.Join(t.TempDir(), "a.wav")
-	if err := os.Mkdir(from, 0o700); err != nil { // which not even root can read
-		t.Fatal(err)
-	}
-	now, _ := statFile(from)
-	sent := digest{Size: now.Size, Written: now.Written - 1, SHA256: digestOf("sent")}
-	f := &transcodeFile{transcoder: &transcoder{}, transcodePair: transcodePair{from: from}, source: sent}
-	if err := f.checkSource(t.Context()); err != nil || f.source != sent {
-		t.Errorf("got %v and the source %+v, want no error and %+v, so that the next run compares it", err, f.source, sent)
-	}
-	if f.unreadable != now {
-		t.Errorf("got %+v as unreadable, want %+v, so that a failing disk is left alone", f.unreadable, now)
-	}
-	lays(t, from+".new", []byte("changed"))
-	f.from += ".new"
-	if err := f.checkSource(t.Context()); !errors.Is(err, errSourceChanged) {
-		t.Errorf("got %v for another size, want %v", err, errSourceChanged)
-	}
 }
 
 func TestTranscodeResumes(t *testing.T) {
@@ -333,7 +313,7 @@ func TestTranscodeResumes(t *testing.T) {
 		if out := r.ok("ls", "-1") + r.ok("trash"); strings.Contains(out, "a.wav") || strings.Contains(out, ".flac") {
 			t.Errorf("the library or the trash has %q", out)
 		}
-		lays(t, r.at(".malla-"+digestOf("a.flac")+".part"), []byte("left by a crash"))
+		lays(t, r.at(".malla-"+local.ShortHash("a.flac")+".part"), []byte("left by a crash"))
 		r.ok("transcode", r.at("a.wav"), r.at("a.flac"))
 		if got, want := r.uploaded.Load(), int64(len(tone(0.3, 0))); got != want || r.jobs() != 1 {
 			t.Errorf("uploaded %d bytes for %d jobs, want %d for one", got, r.jobs(), want)
@@ -379,7 +359,7 @@ func TestTranscodeOntoAFullDisk(t *testing.T) {
 		r.dir = disk
 		lays(t, r.at("b.wav"), []byte("old"))
 		lays(t, r.at("filler"), bytes.Repeat([]byte{1}, 48<<10))
-		r.fails(exitFailed, "no space left", "transcode", source, r.at("b.wav"), "--overwrite")
+		r.fails(exit.Failed, "no space left", "transcode", source, r.at("b.wav"), "--overwrite")
 		if r.wantFiles(".", "b.wav", "filler"); r.contents(".")["b.wav"] != "old" {
 			t.Error("the old file is lost")
 		}
@@ -498,9 +478,9 @@ func TestTranscodeKeepsATemporaryNodeUntilItsWorkIsUsed(t *testing.T) {
 			return TempNode{URL: r.mesh.Node(0).URL(), Token: account.AccessToken, Resumed: true, Stop: stop}, nil
 		}
 		r.interrupt(alone, "GET /jobs/", "transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
-		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"))
+		alone.fails(exit.Failed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"))
 		alone.ok("transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
-		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"), "--channels", "2")
+		alone.fails(exit.Failed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"), "--channels", "2")
 		if want := []bool{true, true, false, false}; !slices.Equal(kept, want) {
 			t.Errorf("kept its data: %v, want %v", kept, want)
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/fileref"
 )
 
 // TrashCmd shows and changes the trash.
@@ -45,7 +47,7 @@ func (c TrashListCmd) Run(env *Env) error {
 		if m.Held {
 			goes = "held"
 		}
-		rows = append(rows, []string{known.label(m.ID, cmp.Or(m.Path, m.Name)), size(m.Size), formatTime(m.DeletedAt), goes, m.ID})
+		rows = append(rows, []string{known.Label(m.ID, cmp.Or(m.Path, m.Name)), size(m.Size), formatTime(m.DeletedAt), goes, m.ID})
 	}
 	return c.printList(env, list.Items, rows, "The trash is empty.")
 }
@@ -77,14 +79,14 @@ func (c Remote) inTrash(env *Env, limit int) (*session, api.TrashList, error) {
 
 // A trashIndex finds the files in the trash.
 type trashIndex struct {
-	known fileSet
+	known fileref.Set
 	byID  map[string]api.Trashed
 }
 
 func indexTrash(list api.TrashList) trashIndex {
-	t := trashIndex{fileSet{}, map[string]api.Trashed{}}
+	t := trashIndex{fileref.Set{}, map[string]api.Trashed{}}
 	for _, m := range list.Items {
-		t.known.add(knownAs(m.Media))
+		t.known.Add(fileref.Of(m.Media))
 		t.byID[m.ID] = m
 	}
 	return t
@@ -92,16 +94,16 @@ func indexTrash(list api.TrashList) trashIndex {
 
 // find returns the only file with that ID, ID prefix, name or former path.
 func (t trashIndex) find(ref string) (api.Trashed, error) {
-	found := t.known.find(ref)
+	found := t.known.Find(ref)
 	switch len(found) {
 	case 0:
-		return api.Trashed{}, &exitError{exitNotFound, fmt.Errorf("%s: there is no such file in the trash", sanitize(ref))}
+		return api.Trashed{}, WithCode(exit.NotFound, fmt.Errorf("%s: there is no such file in the trash", sanitize(ref)))
 	case 1:
-		return t.byID[found[0].id], nil
+		return t.byID[found[0].ID], nil
 	}
 	var ids []string
 	for _, f := range found {
-		ids = append(ids, fmt.Sprintf("%s (%s, deleted %s)", f.id, cmp.Or(f.path, f.name), formatTime(t.byID[f.id].DeletedAt)))
+		ids = append(ids, fmt.Sprintf("%s (%s, deleted %s)", f.ID, cmp.Or(f.Path, f.Name), formatTime(t.byID[f.ID].DeletedAt)))
 	}
 	return api.Trashed{},
 		Usage("%s: %d files with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), len(found), strings.Join(ids, ", "))
@@ -154,7 +156,7 @@ func (c TrashRestoreCmd) Run(env *Env) error {
 		}
 		back = append(back, done.Item)
 		if !c.JSON {
-			fmt.Fprintf(env.Stdout, "restored %s\n", sanitize(s.namesakes(env.ctx, done.Item).label(done.ID, done.Name)))
+			fmt.Fprintf(env.Stdout, "restored %s\n", sanitize(s.namesakes(env.ctx, done.Item).Label(done.ID, done.Name)))
 		}
 		return nil
 	})

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/console"
 )
 
 // UsageCmd shows the user's usage and limits.
@@ -41,7 +42,7 @@ func (c UsageCmd) Run(env *Env, s *session) error {
 		what string
 		held api.Held
 		text func(int64) string
-	}{{"storage", u.Bytes, size}, {"unfinished uploads", u.Uploads, number}, {"conversions", u.Jobs, number}, {"public links", u.Shares, number}} {
+	}{{"storage", u.Bytes, console.Size}, {"unfinished uploads", u.Uploads, number}, {"conversions", u.Jobs, number}, {"public links", u.Shares, number}} {
 		cells := []string{row.what, row.text(row.held.Used), unlimited, ""}
 		if row.held.Limit != nil {
 			cells[2], cells[3] = row.text(*row.held.Limit), row.text(*row.held.Left)
@@ -66,7 +67,7 @@ func (c UsageCmd) temporaryBytes(env *Env, s *session) (sum int64, err error) {
 	for _, f := range all {
 		if !c.DeleteTemporary {
 			sum += f.Size
-		} else if err := s.DeleteTempFile(env.ctx, f.ID); err != nil && statusOf(err) != http.StatusNotFound {
+		} else if err := s.DeleteTempFile(env.ctx, f.ID); err != nil && api.StatusOf(err) != http.StatusNotFound {
 			return 0, err
 		}
 	}

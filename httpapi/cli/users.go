@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // UsersCmd manages accounts. It is for administrators.
@@ -296,7 +297,7 @@ func (c UsersInviteCmd) end(env *Env, s *session) error {
 			return s.Uninvite(env.ctx, x.ID)
 		}
 	}
-	return &exitError{exitNotFound, fmt.Errorf("there is no invitation %q: run malla users invite --list to list them", sanitize(c.End))}
+	return WithCode(exit.NotFound, fmt.Errorf("there is no invitation %q: run malla users invite --list to list them", sanitize(c.End)))
 }
 
 // change applies a change to each named account in turn.

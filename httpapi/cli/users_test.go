@@ -8,6 +8,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -31,7 +32,7 @@ func showsTheHouse(t *testing.T, root *shell, nd *nodetest.Node) {
 	if out, want := mum.ok("ls", "--whose", "all"), " (a.wav)"; !strings.Contains(out, want) {
 		t.Errorf("mum sees %q, want %q in it", out, want)
 	}
-	mum.fails(exitDenied, "only watch and listen", "share", "a.wav")
+	mum.fails(exit.Denied, "only watch and listen", "share", "a.wav")
 	root.ok("users", "house", "ana", "--end")
 	if out := mum.ok("ls", "--names", "--whose", "all"); out != "" {
 		t.Errorf("then mum sees %q, want none", out)
@@ -73,15 +74,15 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	letScriptsIn(t, ana, nd.URL())
-	ana.fails(exitDenied, "administrator", "users")
-	ana.fails(exitDenied, "administrator", "audit")
-	root.fails(exitFailed, "last administrator", "users", "lock", "root")
+	ana.fails(exit.Denied, "administrator", "users")
+	ana.fails(exit.Denied, "administrator", "audit")
+	root.fails(exit.Failed, "last administrator", "users", "lock", "root")
 
 	ana.ok("ls")
 	if out, want := root.ok("users", "lock", "ana"), "ana: locked\n"; out != want {
 		t.Errorf("lock: %q, want %q", out, want)
 	}
-	ana.fails(exitDenied, "", "ls")
+	ana.fails(exit.Denied, "", "ls")
 	if out, want := root.ok("users", "unlock", "ana"), "ana: user\n"; out != want {
 		t.Errorf("unlock: %q, want %q", out, want)
 	}
@@ -117,7 +118,7 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	if out, want := root.ok("users", "restore", "ana"), "ana was restored"; !strings.Contains(out, want) {
 		t.Errorf("restore: %q, want %q in it", out, want)
 	}
-	if out, said, code := root.run("", "users", "rm", "--yes", "ana", "nobody", "bob"); code != exitNotFound || !strings.HasPrefix(out, "ana: deleted") ||
+	if out, said, code := root.run("", "users", "rm", "--yes", "ana", "nobody", "bob"); code != exit.NotFound || !strings.HasPrefix(out, "ana: deleted") ||
 		!strings.Contains(out, "\nbob: deleted") || !strings.Contains(said, "nobody: ") {
 		t.Errorf("rm of several: %d, %q, %q", code, out, said)
 	}
@@ -125,7 +126,7 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	if out, want := root.ok("users", "erase", "--yes", "ana", "bob"), "ana: erased\nbob: erased\n"; out != want {
 		t.Errorf("erase: %q, want %q", out, want)
 	}
-	root.fails(exitNotFound, "", "users", "restore", "ana")
+	root.fails(exit.NotFound, "", "users", "restore", "ana")
 }
 
 // loginWithCode gives bob a second factor, and logs in and turns it off again.
@@ -164,14 +165,14 @@ func letScriptsIn(t *testing.T, s *shell, server string) {
 	script := newShell(t)
 	script.env.Token = token
 	script.ok("ls", "--server", server)
-	script.fails(exitDenied, "does not have the required scope", "rm", "--yes", "a.wav", "--server", server)
+	script.fails(exit.Denied, "does not have the required scope", "rm", "--yes", "a.wav", "--server", server)
 	s.ok("tokens", "rm", "cron job")
-	script.fails(exitDenied, "", "ls", "--server", server)
+	script.fails(exit.Denied, "", "ls", "--server", server)
 	if out, want := s.ok("sessions"), "this session"; !strings.Contains(out, want) {
 		t.Errorf("sessions: %q, want %q in it", out, want)
 	}
 	s.ok("sessions", "end", "--others")
-	s.fails(exitFailed, "--password-stdin", "tokens", "add", "later") // nobody has just logged in by this session
+	s.fails(exit.Failed, "--password-stdin", "tokens", "add", "later") // nobody has just logged in by this session
 	for _, do := range []struct{ typed, command, left string }{
 		{"battery staple\n", "tokens add later --password-stdin", "later"},
 		{"battery staple\nbattery staple\n", "password --password-stdin --keep-tokens", "later"},

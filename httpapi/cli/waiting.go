@@ -12,6 +12,10 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/fileref"
+	"malla/httpapi/cli/local"
+	"malla/httpapi/cli/sync"
 	"malla/node/library"
 )
 
@@ -54,7 +58,7 @@ func (c WaitingListCmd) Run(env *Env, s *session) error {
 	}
 	rows := [][]string{{"PATH", "SIZE", "OWNER", "NODE", "SINCE", "STATE", "ID", "REASON"}}
 	for _, u := range list.Uploads {
-		rows = append(rows, []string{waitingPath(u), size(u.Size), u.Owner, u.Node, formatTime(u.Since), u.State, u.ID, u.Detail})
+		rows = append(rows, []string{fileref.WaitingPath(u), size(u.Size), u.Owner, u.Node, formatTime(u.Since), u.State, u.ID, u.Detail})
 	}
 	if len(list.Unreachable) > 0 {
 		defer fmt.Fprintf(env.Stderr, "Could not check for more on %s.\n", sanitize(strings.Join(list.Unreachable, ", ")))
@@ -62,15 +66,12 @@ func (c WaitingListCmd) Run(env *Env, s *session) error {
 	return c.printList(env, list.Uploads, rows, "No waiting uploads found.")
 }
 
-// waitingPath returns the library path of a waiting upload, or its name if it has none.
-func waitingPath(u api.OfflineUpload) string { return pathKey(cmp.Or(u.Path, u.Name)) }
-
 // findWaiting finds one of the user's own uploads by a unique path, name or ID prefix, or any upload
 // that the user may see by its ID.
 func findWaiting(env *Env, s *session, own []api.OfflineUpload, ref string) (api.OfflineUpload, error) {
-	key := pathKey(ref)
+	key := fileref.PathKey(ref)
 	found := slices.DeleteFunc(slices.Clone(own), func(u api.OfflineUpload) bool {
-		return waitingPath(u) != key && pathKey(u.Name) != key && (len(ref) < minIDPrefix || !strings.HasPrefix(u.ID, ref))
+		return fileref.WaitingPath(u) != key && fileref.PathKey(u.Name) != key && (len(ref) < fileref.MinIDPrefix || !strings.HasPrefix(u.ID, ref))
 	})
 	if len(found) == 1 {
 		return found[0], nil
@@ -78,7 +79,7 @@ func findWaiting(env *Env, s *session, own []api.OfflineUpload, ref string) (api
 	if len(found) > 1 {
 		var ids []string
 		for _, u := range found {
-			ids = append(ids, fmt.Sprintf("%s (%s, %s)", u.ID, waitingPath(u), formatTime(u.Since)))
+			ids = append(ids, fmt.Sprintf("%s (%s, %s)", u.ID, fileref.WaitingPath(u), formatTime(u.Since)))
 		}
 		return api.OfflineUpload{}, Usage("%d waiting uploads match: use one of these ids: %s", len(found), strings.Join(ids, ", "))
 	}
@@ -87,15 +88,15 @@ func findWaiting(env *Env, s *session, own []api.OfflineUpload, ref string) (api
 	}
 	u, err := s.WaitingUpload(env.ctx, ref)
 	switch {
-	case isNotFound(err):
+	case api.IsNotFound(err):
 		return u, errNotWaiting
 	case u.State == api.UploadDone:
-		return u, &exitError{exitNotFound, errors.New("this upload no longer waits: it was added to the library")}
+		return u, WithCode(exit.NotFound, errors.New("this upload no longer waits: it was added to the library"))
 	}
 	return u, err
 }
 
-var errNotWaiting = &exitError{exitNotFound, errors.New("no such waiting upload found: use an id from malla waiting")}
+var errNotWaiting = WithCode(exit.NotFound, errors.New("no such waiting upload found: use an id from malla waiting"))
 
 // WaitingNames are the arguments of the commands that act on waiting uploads.
 type WaitingNames struct {
@@ -142,10 +143,10 @@ type WaitingGetCmd struct {
 
 // Run downloads the uploads, continuing after errors.
 func (c WaitingGetCmd) Run(env *Env, s *session) error {
-	return eachWaiting(env, s, c.WaitingNames, func(u api.OfflineUpload) (fetched, string, error) {
+	return eachWaiting(env, s, c.WaitingNames, func(u api.OfflineUpload) (sync.Download, string, error) {
 		name := library.CleanName(u.Name)
-		dst := filepath.Join(c.Dir, library.FileNamed(stemOf(name), cmp.Or(strings.TrimPrefix(filepath.Ext(name), "."), "bin")))
-		return fetched{Name: u.Name, Path: dst, Size: u.Size, SHA256: u.SHA256}, dst, c.download(env, s, u, dst)
+		dst := filepath.Join(c.Dir, library.FileNamed(fileref.Stem(name), cmp.Or(strings.TrimPrefix(filepath.Ext(name), "."), "bin")))
+		return sync.Download{Name: u.Name, Path: dst, Size: u.Size, SHA256: u.SHA256}, dst, c.download(env, s, u, dst)
 	})
 }
 
@@ -153,7 +154,7 @@ func (c WaitingGetCmd) Run(env *Env, s *session) error {
 // could be the original of another upload.
 func (c WaitingGetCmd) download(env *Env, s *session, u api.OfflineUpload, dst string) error {
 	if _, err := os.Lstat(dst); err == nil {
-		if sum, err := hashFile(env.ctx, dst); err != nil || sum != u.SHA256 {
+		if sum, err := local.HashFile(env.ctx, dst); err != nil || sum != u.SHA256 {
 			return fmt.Errorf("%s exists with different content: choose another folder with --dir", dst)
 		}
 		return nil
@@ -161,16 +162,16 @@ func (c WaitingGetCmd) download(env *Env, s *session, u api.OfflineUpload, dst s
 	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
 		return err
 	}
-	part, err := os.Create(partFile(dst, u.SHA256))
+	part, err := os.Create(local.PartFile(dst, u.SHA256))
 	if err != nil {
 		return err
 	}
 	defer os.Remove(part.Name())
-	h, bar := sha256.New(), env.bytesBar(u.Size, u.Name, c.JSON)
+	h, bar := sha256.New(), c.output(env).BytesBar(u.Size, u.Name)
 	defer bar.Clear()
 	_, err = s.DownloadUpload(env.ctx, u.ID, io.MultiWriter(part, h, bar))
 	// Sync, because the user may discard the only other copy next.
-	if err := cmp.Or(err, part.Sync(), part.Close(), verify(api.Media{SHA256: u.SHA256}, h)); err != nil {
+	if err := cmp.Or(err, part.Sync(), part.Close(), local.Verify(h, u.SHA256)); err != nil {
 		return err
 	}
 	return os.Rename(part.Name(), dst)
@@ -183,7 +184,7 @@ type WaitingRetryCmd struct{ WaitingNames }
 func (c WaitingRetryCmd) Run(env *Env, s *session) error {
 	return eachWaiting(env, s, c.WaitingNames, func(u api.OfflineUpload) (api.OfflineUpload, string, error) {
 		now, err := s.RetryUpload(env.ctx, u.ID)
-		return now, "trying " + waitingPath(u) + " again: run malla waiting to see the result", err
+		return now, "trying " + fileref.WaitingPath(u) + " again: run malla waiting to see the result", err
 	})
 }
 
@@ -203,6 +204,6 @@ func (c WaitingDiscardCmd) Run(env *Env, s *session) error {
 		return err
 	}
 	return eachWaiting(env, s, c.WaitingNames, func(u api.OfflineUpload) (api.OfflineUpload, string, error) {
-		return u, "discarded " + waitingPath(u), s.DiscardUpload(env.ctx, u.ID)
+		return u, "discarded " + fileref.WaitingPath(u), s.DiscardUpload(env.ctx, u.ID)
 	})
 }

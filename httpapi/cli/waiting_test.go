@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
+	"malla/httpapi/cli/sync"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
@@ -38,7 +40,7 @@ func TestWaitingNeedsOfflineMode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		_, s := cutOffShell(t, map[string]any{"offline": false})
-		s.fails(exitUnavailable, "setting offline", "put", nodetest.File(t, "take.wav", tone(1, 220)))
+		s.fails(exit.Unavailable, "setting offline", "put", nodetest.File(t, "take.wav", tone(1, 220)))
 	})
 }
 
@@ -48,22 +50,22 @@ func TestWaitingUploads(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m, s := cutOffShell(t, map[string]any{"offline": true})
 		card, loose := filepath.Dir(nodetest.File(t, "take.wav", tone(1, 220))), nodetest.File(t, "loose.wav", tone(1, 330))
-		put := func(wantCode int, args ...string) result {
+		put := func(wantCode int, args ...string) sync.Result {
 			t.Helper()
-			var results []result
+			var results []sync.Result
 			out, said, code := s.run("", append([]string{"put", "--json"}, args...)...)
-			if err := json.Unmarshal([]byte(out), &results); err != nil || code != wantCode || results[0].Waiting != (code == exitWaiting) {
+			if err := json.Unmarshal([]byte(out), &results); err != nil || code != wantCode || results[0].Waiting != (code == exit.Waiting) {
 				t.Fatalf("put %v: got code %d, want %d: %s%s", args, code, wantCode, out, said)
 			}
 			return results[0]
 		}
 		for _, args := range [][]string{{card, "--as", "One"}, {loose}} {
-			if first, again := put(exitWaiting, args...), put(exitWaiting, args...); again.ID != first.ID || again.Skipped {
+			if first, again := put(exit.Waiting, args...), put(exit.Waiting, args...); again.ID != first.ID || again.Skipped {
 				t.Errorf("the second put gives %+v, want %+v", again, first)
 			}
 		}
-		s.fails(exitWaiting, "keep the originals", "put", card, "--as", "Two")
-		s.fails(exitFailed, "keep the originals", "put", loose, nodetest.File(t, "noise.wav", []byte("no sound")))
+		s.fails(exit.Waiting, "keep the originals", "put", card, "--as", "Two")
+		s.fails(exit.Failed, "keep the originals", "put", loose, nodetest.File(t, "noise.wav", []byte("no sound")))
 		var list []api.OfflineUpload
 		if err := json.Unmarshal([]byte(s.ok("waiting", "--all", "--json")), &list); err != nil || len(list) != 3 {
 			t.Fatalf("got %+v, %v, want three uploads", list, err)
@@ -84,19 +86,19 @@ func TestWaitingUploads(t *testing.T) {
 		if got, err := os.ReadFile(filepath.Join(dir, "take.wav")); err != nil || !bytes.Equal(got, tone(1, 220)) {
 			t.Errorf("the download has %d bytes, %v", len(got), err)
 		}
-		s.fails(exitFailed, "different content", "waiting", "get", "loose.wav", "--dir", filepath.Dir(nodetest.File(t, "loose.wav", tone(1, 440))))
+		s.fails(exit.Failed, "different content", "waiting", "get", "loose.wav", "--dir", filepath.Dir(nodetest.File(t, "loose.wav", tone(1, 440))))
 		s.fails(ExitUsage, "2 waiting uploads match", "waiting", "discard", "--yes", "take.wav")
-		s.fails(exitNotFound, "no such waiting upload", "waiting", "retry", "other.wav")
+		s.fails(exit.NotFound, "no such waiting upload", "waiting", "retry", "other.wav")
 		s.run("n\n", "waiting", "discard", "One/take.wav")
 		s.ok("waiting", "discard", "--yes", "Two/take.wav")
 		s.ok("waiting", "retry", list[0].ID)
 
 		m.Node(1).Restart()
 		prints("No waiting uploads", "waiting")
-		if r := put(exitDone, card, "--as", "One"); !r.Skipped {
+		if r := put(exit.Done, card, "--as", "One"); !r.Skipped {
 			t.Errorf("a synced file was sent again: %+v, want Skipped true", r)
 		}
-		if r := put(exitDone, card, "--as", "Two"); r.Skipped {
+		if r := put(exit.Done, card, "--as", "Two"); r.Skipped {
 			t.Errorf("a discarded file was not sent again: %+v, want Skipped false", r)
 		}
 	})
@@ -119,9 +121,9 @@ func TestWaitingVersionsEndWithTheLastOne(t *testing.T) {
 		f.mesh.Node(1).Kill()
 		f.mesh.Node(2).Kill()
 		write("second", "two")
-		f.shell.fails(exitWaiting, "3 files waiting", "put", card)
+		f.shell.fails(exit.Waiting, "3 files waiting", "put", card)
 		write("first", "three")
-		f.shell.fails(exitWaiting, "3 files waiting", "put", card)
+		f.shell.fails(exit.Waiting, "3 files waiting", "put", card)
 		f.mesh.Node(1).Restart()
 		nodetest.Eventually(t, "nothing waits", func() error {
 			if out, said, _ := f.shell.run("", "waiting"); !strings.Contains(said, "No waiting uploads") {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/exit"
 )
 
 // ZonesCmd lists the zones.
@@ -148,7 +149,7 @@ func (c KeepCmd) stop(env *Env, s *session, pins []api.Pin) error {
 			return s.RemovePin(env.ctx, p.ID)
 		}
 	}
-	return &exitError{exitNotFound, fmt.Errorf("%s: you keep no copy of this %s in that zone: malla keep lists the copies", sanitize(name), kind)}
+	return WithCode(exit.NotFound, fmt.Errorf("%s: you keep no copy of this %s in that zone: malla keep lists the copies", sanitize(name), kind))
 }
 
 func sameTitle(a, b string) bool { return strings.EqualFold(norm.NFC.String(a), norm.NFC.String(b)) }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/cli/exit"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -31,13 +32,13 @@ func TestKeepACopyInAZone(t *testing.T) {
 		has("home 1 of 1 here", "zones")
 		has("all uploads, Songs", "zones")
 		s.fails(ExitUsage, "name one folder", "keep", "Songs", "--album", "Blue")
-		s.fails(exitNotFound, "Films", "keep", "Films")
-		s.fails(exitNotFound, "album", "keep", "--album", "Blue")
+		s.fails(exit.NotFound, "Films", "keep", "Films")
+		s.fails(exit.NotFound, "album", "keep", "--album", "Blue")
 		if _, said, code := s.run("", "keep", "Songs", "--zone", "attic"); code == 0 || !strings.Contains(said, "cabin") {
 			t.Errorf("an unknown zone: %d, %q, want code other than 0 and \"cabin\" in said", code, said)
 		}
 		s.ok("keep", "--stop", "Songs")
-		s.fails(exitNotFound, "you keep no copy", "keep", "--stop", "Songs")
+		s.fails(exit.NotFound, "you keep no copy", "keep", "--stop", "Songs")
 		has("Songs folder cabin 1", "keep")
 
 		m.Node(1).Kill()
@@ -48,9 +49,9 @@ func TestKeepACopyInAZone(t *testing.T) {
 			return nil
 		})
 		has("cabin 0 of 1 offline since", "zones")
-		s.fails(exitWaiting, "waiting to sync", "put", nodetest.File(t, "b.wav", tone(1, 220)))
-		s.fails(exitWaiting, "waiting to sync", "put", "--as", "More", filepath.Dir(nodetest.File(t, "c.wav", tone(1, 330))))
-		s.fails(exitWaiting, "cannot confirm", "put", nodetest.File(t, "a.wav", tone(1, 440)))
+		s.fails(exit.Waiting, "waiting to sync", "put", nodetest.File(t, "b.wav", tone(1, 220)))
+		s.fails(exit.Waiting, "waiting to sync", "put", "--as", "More", filepath.Dir(nodetest.File(t, "c.wav", tone(1, 330))))
+		s.fails(exit.Waiting, "cannot confirm", "put", nodetest.File(t, "a.wav", tone(1, 440)))
 		has("b.wav", "waiting")
 		has("More/c.wav", "waiting")
 	})
