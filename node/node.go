@@ -729,7 +729,7 @@ func (n *Node) probeHardware(ctx context.Context) error {
 	if n.ffmpeg == nil || n.cfg.FFmpeg != nil || !ffmpeg.MayHaveHardware() {
 		return nil
 	}
-	if found := n.ffmpeg.ProbeHardware(ctx); len(found) > 0 {
+	if found := n.ffmpeg.Hardware().Probe(ctx); len(found) > 0 {
 		n.log.Info("hardware encoders are available", "encoders", found)
 	}
 	n.encoders.Store(ffmpeg.EncoderBits(n.ffmpeg.Encoders()))

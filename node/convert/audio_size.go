@@ -13,5 +13,5 @@ func GuessAudioBytes(j *state.Job) int64 {
 	if err != nil {
 		return 0
 	}
-	return plan.New(request, probe.InfoOf(*j.Input.Content)).GuessAudioBytes()
+	return plan.New(request, probe.InfoOf(*j.Input.Content)).Size().GuessAudio()
 }

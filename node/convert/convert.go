@@ -78,7 +78,7 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		request = tracing.RequestID(ctx)
 	}
 	if view.Level() >= state.OutputLevel && !ask.Estimate {
-		least = d.plan.MinBytes()
+		least = d.plan.Size().Min()
 	}
 	if err := p.checkSpace(&item, d, ask); err != nil {
 		return state.Job{}, 0, err
@@ -188,7 +188,7 @@ func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) 
 	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
 		return nil
 	}
-	result, parts := d.plan.LeastBytes(), int64(0)
+	result, parts := d.plan.Size().Least(), int64(0)
 	if len(d.tasks) > 1 {
 		parts = result
 	}

@@ -59,7 +59,7 @@ func (d *draft) describe(item state.Media) error {
 	if err := d.plan.Check(); err != nil {
 		return err
 	}
-	d.recipe, d.needs, d.notes = d.plan.Recipe()+d.subtitles.recipeWord(), d.plan.NeedBits(), d.plan.Notes()
+	d.recipe, d.needs, d.notes = d.plan.Recipe()+d.subtitles.recipeWord(), d.plan.Needs().Bits(), d.plan.Notes()
 	if !item.Content.Detailed {
 		d.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
 	}
@@ -78,7 +78,8 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 	if p.cfg.Slots != nil {
 		slots = p.cfg.Slots()
 	}
-	d.whole = cmp.Or(d.plan.WhyUnsplit(rate, slots), d.whole, d.plan.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
+	splitter := d.plan.Splitter(rate, slots)
+	d.whole = cmp.Or(splitter.WhyUnsplit(), d.whole, splitter.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
 	if d.whole == "" && d.plan.Format.Kind == media.Video && !(d.hurried && isSlowToIndex(item)) {
 		x, err := p.cfg.Inputs.SegmentIndex(ctx, item)
 		switch {
@@ -100,11 +101,11 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 
 // splitIntoSegments creates a task for each segment, or sets d.whole to the reason for not splitting.
 func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slots []int, level int) {
-	split := d.plan.Split
+	split := d.plan.Splitter(rate, slots).Split
 	if d.arriving {
-		split = d.plan.SplitArriving
+		split = d.plan.Splitter(rate, slots).SplitArriving
 	}
-	cuts, err := split(x, rate, slots)
+	cuts, err := split(x)
 	if err != nil {
 		d.whole = err.Error()
 		return
@@ -122,7 +123,7 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 		k := d.task(state.Segment, class, s.Cost)
 		k.From, k.To = s.From, s.To
 		if level >= state.DurableLevel {
-			k.Start, k.Seconds = d.plan.PlaceOf(x, s)
+			k.Start, k.Seconds = d.plan.Timeline(x).PlaceOf(s)
 		}
 		d.tasks = append(d.tasks, k)
 	}
@@ -132,15 +133,15 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 // prepareAudio adds the tasks that spare the audio task from fetching the film, and from encoding for long. It returns
 // what is left of that task's cost.
 func (d *draft) prepareAudio(cost, rate float64, slots []int) float64 {
-	d.soundFollows = d.plan.SoundFollowsUpload(d.receiver, slots)
-	pieces := d.plan.SoundPieces(rate, slots, d.soundFollows)
+	d.soundFollows = d.plan.Splitter(rate, slots).SoundFollowsUpload(d.receiver)
+	pieces := d.plan.Splitter(rate, slots).SoundPieces(d.soundFollows)
 	if d.plan.ReadsExtract() && d.plan.Input.Size > plan.SmallInput && (len(slots) > 1 || pieces != nil) {
 		d.tasks = append(d.tasks, d.task(state.Extract, "", plan.StartCost))
 	}
 	for _, piece := range pieces {
 		k := d.task(state.AudioPiece, "", piece.Cost)
 		k.Track, k.From, k.To = piece.Track, piece.From, piece.To
-		d.tasks, cost = append(d.tasks, k), d.plan.RestCostWithPieces()
+		d.tasks, cost = append(d.tasks, k), d.plan.Splitter(rate, slots).RestCostWithPieces()
 	}
 	return cost
 }

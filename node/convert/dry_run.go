@@ -35,7 +35,7 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 
 func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 	shown := api.PlannedTrack{
-		Type: t.Kind(), Number: p.Number(t), Default: t.Default, Forced: t.Forced,
+		Type: t.Kind(), Number: plan.TrackNumber(p.Input, t), Default: t.Default, Forced: t.Forced,
 		Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
 		Action: string(t.Action), Reason: t.Reason.Code, ReasonText: t.Reason.Text,
 	}

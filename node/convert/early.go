@@ -11,8 +11,8 @@ var errAwaitsUpload = state.Errorf(state.Conflict, "this conversion needs the wh
 // mayBeginEarly reports whether the segments of a conversion need no more of the input than their own frames.
 func (d *draft) mayBeginEarly() bool {
 	p := d.plan
-	return !d.estimate && p.BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsEmbeddedText() && !p.Windowed(media.Index{}) &&
-		!(p.NeedsScanType() && p.Video.SuggestsFields())
+	return !d.estimate && p.Survey().BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsEmbeddedText() && !p.Windowed(media.Index{}) &&
+		!(p.Survey().NeedsScanType() && p.Video.Fields().AreLikely())
 }
 
 // awaitBytes makes each task wait for the bytes of the upload that it reads.
@@ -26,7 +26,7 @@ func (d *draft) awaitBytes(early *state.EarlyInput) error {
 		switch k := &d.tasks[i]; {
 		case k.Kind == state.Extract, k.Kind == state.AudioPiece && d.soundFollows: // they follow the upload
 		case k.Kind == state.Segment:
-			for _, s := range d.plan.SegmentSpans(d.index, media.Segment{From: k.From, To: k.To}) {
+			for _, s := range d.plan.Timeline(d.index).SegmentSpans(media.Segment{From: k.From, To: k.To}) {
 				if s.From-margin < tail {
 					k.Awaits = max(k.Awaits, min(s.To+margin, tail))
 				}

@@ -23,7 +23,7 @@ func (p *Planner) fitEncoders(d *draft) error {
 	if complete {
 		return nil
 	}
-	needs, notes := d.plan.LeastNeedBits(nodes)
+	needs, notes := d.plan.Needs().LeastBits(nodes)
 	if missing := ffmpeg.MissingEncoders(needs, nodes); missing != "" {
 		if p.cfg.Absent != nil && ffmpeg.MissingEncoders(d.needs, slices.Concat(nodes, p.cfg.Absent())) == "" {
 			return nil

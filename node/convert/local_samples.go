@@ -93,16 +93,16 @@ func (p *Planner) sampleSpans(ctx context.Context, item *state.Media, to plan.Pl
 	case to.Video.BurnsEmbeddedText():
 		return all
 	case plan.HasSegment(x, s.Segment):
-		return to.SegmentSpans(x, s.Segment)
+		return to.Timeline(x).SegmentSpans(s.Segment)
 	}
 	x, err := p.indexAtHand(ctx, item) // an encoder that cannot make segments can still seek
 	if err != nil || !x.CanSplit() || x.Loose || len(x.Pictures) == 0 || to.Input.Container.IsMPEG() {
 		return all
 	}
 	const margin = 1 // seconds
-	from := to.StillAt(x, to.From+s.Start-margin, false, plan.Margins{})
-	until := to.StillAt(x, to.From+s.Start+s.Seconds+margin, false, plan.Margins{})
-	return to.SegmentSpans(x, media.Segment{From: from.From, To: until.To})
+	from := to.Sampler().StillAt(x, to.From+s.Start-margin, false, plan.Margins{})
+	until := to.Sampler().StillAt(x, to.From+s.Start+s.Seconds+margin, false, plan.Margins{})
+	return to.Timeline(x).SegmentSpans(media.Segment{From: from.From, To: until.To})
 }
 
 // sampleError returns the error of a sample for users. It says nothing about the conversion, which other nodes may do.

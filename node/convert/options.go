@@ -50,7 +50,7 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	}
 	if d.plan.Options != asked {
 		if err = d.describe(*item); asked.Crop == spec.CropAuto {
-			seen = append(seen, d.plan.BarsNote())
+			seen = append(seen, d.plan.Survey().BarsNote())
 		}
 	}
 	d.notes = append(d.notes, seen...)
@@ -67,7 +67,7 @@ func checkLevel(level int, r spec.Request) error {
 
 // findBars replaces an automatic crop with numbers.
 func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) error {
-	times := d.plan.BarSamples()
+	times := d.plan.Survey().BarSamples()
 	if times == nil {
 		return nil
 	}
@@ -90,11 +90,11 @@ func (p *Planner) findBars(ctx context.Context, item *state.Media, d *draft) err
 // findScanType records whether a video is interlaced or telecined, if samples show that. A job that begins during
 // the upload goes without, and is replaced afterwards if it was wrong.
 func (p *Planner) findScanType(ctx context.Context, item *state.Media, d *draft) ([]note.Note, error) {
-	if !d.plan.NeedsScanType() || d.arriving || p.cfg.Encoder == nil || p.cfg.State.View().Level() < state.FilmLevel {
+	if !d.plan.Survey().NeedsScanType() || d.arriving || p.cfg.Encoder == nil || p.cfg.State.View().Level() < state.FilmLevel {
 		return nil, nil
 	}
 	found, err := p.inspect("scan_type", item, d, func(u ffmpeg.Urgency) (found inspection, err error) {
-		err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.ScanSpans, func(f *input.File, x media.Index) error {
+		err = p.cfg.Inputs.WithFrames(ctx, item, d.plan.Survey().ScanSpans, func(f *input.File, x media.Index) error {
 			files := ffmpeg.Params{Input: f.Paths[0], Output: filepath.Join(f.Dir(), "scan"), Info: d.plan.Input, Urgency: u}
 			scanned, seen, err := p.cfg.Encoder.FindScanType(ctx, encode.Task{Params: files, Request: d.plan.Request}, x)
 			found = inspection{scanned.Video.ScanType, seen}

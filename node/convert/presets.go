@@ -180,6 +180,6 @@ func Guesser(v *state.View, p state.Preset) func(*state.Media) Guess {
 	learned, _ := v.Rate(to.CostClass())
 	return func(m *state.Media) Guess {
 		planned := plan.New(to, probe.InfoOf(m.Content))
-		return Guess{planned.GuessBytes(), planned.Cost(float64(learned.CPU) / 1000)}
+		return Guess{planned.Size().Guess(), planned.Cost(float64(learned.CPU) / 1000)}
 	}
 }

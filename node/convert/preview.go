@@ -39,19 +39,19 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	}
 	encodes := d.plan.EncodesVideo() && !q.Thumbnail
 	shown, subtitles := previewPlan(d.plan, encodes, q.CRF)
-	x, _ := shown.Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, &item) })
+	x, _ := shown.Sampler().Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, &item) })
 	at := usualPosition * shown.Duration()
 	if q.At != nil {
 		at = *q.At
 	}
 	var margins plan.Margins
 	if encodes {
-		margins = shown.StillMargins(p.cfg.Threads)
+		margins = shown.Sampler().StillMargins(p.cfg.Threads)
 	}
-	still := shown.StillAt(x, at, q.At == nil || q.Thumbnail, margins)
+	still := shown.Sampler().StillAt(x, at, q.At == nil || q.Thumbnail, margins)
 	preview := api.Preview{At: still.At, SubtitlesHidden: subtitles}
 	if encodes {
-		preview.CRF, preview.Crop = shown.CRF(), shown.Video.CroppedShares()
+		preview.CRF, preview.Crop = shown.CRF(), shown.Video.Overlay().CroppedShares()
 	}
 	err = p.withSamples(ctx, &item, d, shown, x, []plan.Sample{still.Sample}, func(t encode.Task) error {
 		t.Urgency = ffmpeg.Film
@@ -67,8 +67,8 @@ func previewPlan(asked plan.Plan, encodes bool, crf float64) (_ plan.Plan, hides
 		return asked.With(plain), false
 	}
 	r := asked.WithoutCopying()
-	if first, _ := asked.NextCRF(nil); asked.FindsCRF() {
-		r = r.AtCRF(asked.NearestCRF(cmp.Or(crf, first)))
+	if first, _ := asked.Sampler().NextCRF(nil); asked.FindsCRF() {
+		r = r.AtCRF(asked.Video.NearestCRF(cmp.Or(crf, first)))
 	} else if r.SizeMB != 0 {
 		r.SizeMB, r.Video.Bitrate = 0, asked.Video.Bitrate
 	}

@@ -59,7 +59,7 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 		return api.QuickEstimate{}, err
 	}
 	defer leave()
-	if err := d.plan.CheckSamples(); err != nil {
+	if err := d.plan.Sampler().Check(); err != nil {
 		return api.QuickEstimate{}, UserError(err)
 	}
 	var answer api.QuickEstimate
@@ -73,7 +73,7 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 	if d.plan.Format.Kind == media.Audio {
 		slots, machines = 1, 1
 	}
-	m := d.plan.Estimate(rounds, d.plan.GuessAudioSample(), slots)
+	m := d.plan.Sampler().Estimate(rounds, d.plan.Sampler().GuessAudioSample(), slots)
 	answer.Expected, answer.Machines = api.Expected{Size: m.Bytes, Seconds: api.Round2(m.Seconds), CRF: m.CRF, SSIM: m.SSIM, Score: m.Score}, max(1, machines)
 	return answer, nil
 }
@@ -83,14 +83,14 @@ func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, 
 	atCRF := func(rounds []plan.Measurement) plan.Plan {
 		to := d.plan
 		if to.FindsCRF() {
-			crf, _ := to.NextCRF(rounds)
+			crf, _ := to.Sampler().NextCRF(rounds)
 			to = to.With(to.AtCRF(crf))
 		}
 		to, _ = withoutSlowSubtitles(to)
 		return to
 	}
-	x, all := atCRF(nil).Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, item) })
-	samples := d.plan.QuickSamples(x, all)
+	x, all := atCRF(nil).Sampler().Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, item) })
+	samples := d.plan.Sampler().QuickSamples(x, all)
 	t, err := parseTally(cursor, len(samples))
 	if err != nil {
 		return nil, "", err
@@ -103,7 +103,7 @@ func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, 
 		if err != nil {
 			return nil, "", err
 		}
-		t.Sum, t.Taken = to.Video.Total(append(parts, t.Sum)), t.Taken+len(some)
+		t.Sum, t.Taken = to.Video.Quality().Total(append(parts, t.Sum)), t.Taken+len(some)
 	}
 	if t.Sum.Frames == 0 {
 		return nil, "", &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The samples have no frames. Convert the file without an estimate."}
@@ -111,12 +111,12 @@ func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, 
 	if d.plan.SearchesCRF() && t.Sum.ScoreIn(to.Video.Metric) == 0 {
 		return nil, "", encode.UnscoredError(to.Video.Metric)
 	}
-	rounds = append(slices.Clip(t.Rounds), d.plan.AsRound(t.Sum, t.Taken))
+	rounds = append(slices.Clip(t.Rounds), d.plan.Sampler().AsRound(t.Sum, t.Taken))
 	if t.Taken < len(samples) {
 		return rounds, t.cursor(), nil
 	}
 	if d.plan.FindsCRF() && len(rounds) < plan.SearchRounds {
-		if _, settled := d.plan.NextCRF(rounds); !settled {
+		if _, settled := d.plan.Sampler().NextCRF(rounds); !settled {
 			next = sampleTally{Rounds: rounds}.cursor()
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // planStages creates the tasks of a conversion, and before them those that measure what it must know.
 func (p *Planner) planStages(ctx context.Context, item *state.Media, d *draft) error {
 	staged := p.cfg.State.View().Level() >= state.DurableLevel
-	switch err := d.plan.CheckSamples(); {
+	switch err := d.plan.Sampler().Check(); {
 	case d.estimate && !staged:
 		return state.InvalidField("estimate", "works once all nodes are upgraded: until then, leave it out")
 	case d.plan.SearchesCRF() && !staged:
@@ -62,9 +62,9 @@ func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []pla
 	var x media.Index
 	var all media.Segment
 	if d.whole == "" && !(d.hurried && isSlowToIndex(item)) {
-		x, all = d.plan.Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
+		x, all = d.plan.Sampler().Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
 	}
-	return d.plan.Samples(x, all, p.rate(d.plan.CostClass()))
+	return d.plan.Sampler().Samples(x, all, p.rate(d.plan.CostClass()))
 }
 
 // planBudget plans a first pass over all segments, and samples that relate its sizes to the real ones.

@@ -46,11 +46,15 @@ var probeEntries = strings.Join([]string{
 	"program=program_id",
 }, ":")
 
+// ffprobeArgs returns ffprobe's global options with a log level, followed by more.
+func ffprobeArgs(level string, more ...string) []string {
+	return append([]string{"-hide_banner", "-v", level, "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1"}, more...)
+}
+
 // probeArgs returns the arguments for ffprobe. Warnings are enabled because they reveal estimated
 // values.
 func probeArgs(path string, c media.Container) []string {
-	args := []string{"-hide_banner", "-v", "warning", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
-		"-print_format", "json=compact=1", "-show_entries", probeEntries}
+	args := ffprobeArgs("warning", "-print_format", "json=compact=1", "-show_entries", probeEntries)
 	args = append(args, guardArgs(c, probeList)...)
 	return append(args, "-i", "file:"+path)
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"malla/node/media"
 )
@@ -23,11 +22,7 @@ func (r *Runner) ProbeChapters(ctx context.Context, p Params) ([]Chapter, error)
 		return nil, err
 	}
 	path, info := p.Input, p.Info
-	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(info.Size)
-	res, err := examine(ctx, path, limits, func() (outcome, error) {
-		out.Reset()
-		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: chapterArgs(p), stdout: out, limits: limits})
-	})
+	out, res, err := r.probeHeaders(ctx, path, info.Size, chapterArgs(p))
 	if err != nil {
 		return nil, fmt.Errorf("chapters: %w", err)
 	}
@@ -37,15 +32,14 @@ func (r *Runner) ProbeChapters(ctx context.Context, p Params) ([]Chapter, error)
 	var told struct {
 		Chapters []Chapter `json:"chapters"`
 	}
-	if err := json.Unmarshal(out.Bytes(), &told); err != nil {
+	if err := json.Unmarshal(out, &told); err != nil {
 		return nil, fmt.Errorf("chapters: %w", err)
 	}
 	return told.Chapters, nil
 }
 
 func chapterArgs(p Params) []string {
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
-		"-print_format", "json=compact=1", "-show_entries", "chapter=start_time,end_time:chapter_tags"}
+	args := ffprobeArgs("error", "-print_format", "json=compact=1", "-show_entries", "chapter=start_time,end_time:chapter_tags")
 	args = append(args, p.GuardArgs()...)
 	args[slices.Index(args, "-codec_whitelist")+1] = probeList
 	return append(args, "-i", p.Source())

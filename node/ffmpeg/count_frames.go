@@ -22,13 +22,8 @@ func (r *Runner) CountFrames(ctx context.Context, path string, info media.Info) 
 		"-count_frames", "-print_format", "json", "-show_entries", "stream=index,nb_read_frames"}
 	args = append(args, guardArgs(info.Container, probeList)...)
 	var out bytes.Buffer
-	res, err := runChild(ctx, child{
-		path:   r.tools.FFprobe,
-		launch: r.tools.launch(),
-		args:   append(args, "-i", "file:"+path),
-		stdout: &out,
-		limits: ProcessLimits{wall: r.limits.Wall, CPU: r.limits.Wall, memory: r.limits.memoryFor(threads), urgency: Quick},
-	})
+	limits := ProcessLimits{wall: r.limits.Wall, CPU: r.limits.Wall, memory: r.limits.memoryFor(threads), urgency: Quick}
+	res, err := runChild(ctx, r.tools.ffprobe(append(args, "-i", "file:"+path), &out, limits))
 	if err != nil {
 		return 0, "", err
 	}

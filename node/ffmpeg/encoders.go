@@ -35,7 +35,7 @@ func (r *Runner) Encoders() []string {
 	if r.tools.Has(libx264) || r.tools.Has(OpenH264) {
 		names = append(names, SoftwareH264)
 	}
-	for _, h := range r.working() {
+	for _, h := range r.Hardware().working() {
 		if family := AnyHardware(h.Codec); !slices.Contains(names, family) {
 			names = append(names, family)
 		}

@@ -37,7 +37,7 @@ func TestEncoderBits(t *testing.T) {
 	for _, f := range spec.Formats() {
 		for _, c := range append(f.VideoCodecs, spec.VideoCodec{}) {
 			made := spectest.To(f.Name, spec.Options{VideoCodec: c.Name})
-			needs, bits := made.Encoders(), plan.New(made, media.Info{}).NeedBits()
+			needs, bits := made.Encoders(), plan.New(made, media.Info{}).Needs().Bits()
 			if len(encoderNames(bits)) != len(needs) {
 				t.Errorf("%s %s needs %v, bits %x", f.Name, c.Name, needs, bits)
 			}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strconv"
 	"time"
 
 	"malla/node/media"
@@ -57,7 +56,7 @@ func (r *Runner) DecodeLimits(info media.Info, u Urgency) ProcessLimits {
 		wall:      r.limits.Wall,
 		stall:     r.limits.Stall,
 		CPU:       time.Duration((least + share*info.Duration) * float64(time.Second)),
-		memory:    r.addressSpace(Invocation{film: film, Threads: 1}),
+		memory:    r.limits.addressSpace(Invocation{film: film, Threads: 1}),
 		FileBytes: headroom,
 		OpenFiles: MaxInputFiles + MaxOpenFiles,
 		urgency:   u,
@@ -67,7 +66,7 @@ func (r *Runner) DecodeLimits(info media.Info, u Urgency) ProcessLimits {
 // ProbeRows runs an ffprobe that prints rows of fields about all of the input. args say which. Each try passes the rows to
 // a new result of begin. If the file is to blame for a failure, unfit says so.
 func (r *Runner) ProbeRows(ctx context.Context, p Params, args []string, begin func() func(row []string) error) (unfit string, err error) {
-	args = slices.Concat([]string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-print_format", "compact=nokey=1"},
+	args = slices.Concat(ffprobeArgs("error", "-print_format", "compact=nokey=1"),
 		args, pastHolesArgs(p.Info.Container), p.GuardArgs(), []string{"-codec_whitelist", probeList, "-i", p.Source()})
 	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFprobe, args: args}, func() *RowWriter { return &RowWriter{Take: begin()} })
 	return unfit, err

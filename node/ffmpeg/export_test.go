@@ -26,7 +26,7 @@ var (
 
 	Niceness        = Urgency.niceness
 	WithDecodeTimes = Tools.withDecodeTimes
-	ProbeCards      = (*Runner).probeCards
+	ProbeCards      = (*Hardware).probeCards
 )
 
 func (t Tools) Dialect() dialect { return t.dialect }

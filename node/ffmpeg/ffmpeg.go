@@ -83,7 +83,7 @@ type Runner struct {
 	reserve  func(bytes int64) (release func(), err error) // may be nil
 	policy   atomic.Pointer[Policy]
 
-	hardware atomic.Pointer[[]HardwareEncoder] // encoders that were found to work
+	hardware Hardware
 }
 
 // New locates the tools, queries their capabilities and returns a Runner. It blocks for a fraction
@@ -101,6 +101,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve}
+	r.hardware.tools, r.hardware.log = r.tools, r.log
 	r.encoding = r.tools.launch()
 	r.encoding.lowPriority = cfg.LowPriority
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {

@@ -2,11 +2,13 @@ package ffmpeg
 
 import (
 	"context"
+	"log/slog"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -79,7 +81,7 @@ const (
 // gpuDevices lists the device files of GPUs on Linux. The last is that of WSL.
 var gpuDevices = []string{"/dev/dri/*", "/dev/nvidia*", "/dev/dxg"}
 
-// MayHaveHardware reports whether [Runner.ProbeHardware] is worth calling. Each test of an absent
+// MayHaveHardware reports whether [Hardware.Probe] is worth calling. Each test of an absent
 // encoder costs a start of ffmpeg, and distribution builds list eight.
 func MayHaveHardware() bool {
 	return runtime.GOOS != "linux" || slices.ContainsFunc(gpuDevices, func(pattern string) bool {
@@ -88,21 +90,31 @@ func MayHaveHardware() bool {
 	})
 }
 
-// ProbeHardware finds the hardware encoders that work on this node by encoding a few frames with
-// each one that ffmpeg lists. It remembers them for [Runner.Encoders] and [Runner.HardwareFor], which
-// know none until then. It may block for seconds, so call it concurrently with the node's startup.
-func (r *Runner) ProbeHardware(ctx context.Context) []string {
-	cards, _ := filepath.Glob(renderNodes)
-	return r.probeCards(ctx, cards)
+// Hardware knows which hardware encoders work on this node. It is safe for concurrent use.
+type Hardware struct {
+	tools Tools
+	log   *slog.Logger
+	found atomic.Pointer[[]HardwareEncoder] // nil until [Hardware.Probe] has returned
 }
 
-// probeCards is [Runner.ProbeHardware] with the given render nodes. Each VA-API encoder gets the
+// Hardware returns the hardware encoders of this node.
+func (r *Runner) Hardware() *Hardware { return &r.hardware }
+
+// Probe finds the hardware encoders that work on this node by encoding a few frames with
+// each one that ffmpeg lists. It remembers them for [Runner.Encoders] and [Hardware.For], which
+// know none until then. It may block for seconds, so call it concurrently with the node's startup.
+func (hw *Hardware) Probe(ctx context.Context) []string {
+	cards, _ := filepath.Glob(renderNodes)
+	return hw.probeCards(ctx, cards)
+}
+
+// probeCards is [Hardware.Probe] with the given render nodes. Each VA-API encoder gets the
 // first on which it works.
-func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string) {
+func (hw *Hardware) probeCards(ctx context.Context, cards []string) (names []string) {
 	found := make([]HardwareEncoder, len(hardwareEncoders))
 	var tries sync.WaitGroup
 	for i, h := range hardwareEncoders {
-		if !r.tools.Has(h.Name) {
+		if !hw.tools.Has(h.Name) {
 			continue
 		}
 		devices := []string{h.device}
@@ -111,7 +123,7 @@ func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string
 		}
 		tries.Go(func() {
 			for _, h.device = range devices {
-				if r.tryHardware(ctx, h) {
+				if hw.works(ctx, h) {
 					found[i] = h
 					return
 				}
@@ -120,22 +132,18 @@ func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string
 	}
 	tries.Wait()
 	found = slices.DeleteFunc(found, func(h HardwareEncoder) bool { return h.Name == "" })
-	r.hardware.Store(&found)
+	hw.found.Store(&found)
 	for _, h := range found {
 		names = append(names, h.Name)
 	}
 	return names
 }
 
-func (r *Runner) tryHardware(ctx context.Context, h HardwareEncoder) bool {
-	res, err := runChild(ctx, child{
-		path:    r.tools.FFmpeg,
-		launch:  r.tools.launch(),
-		args:    tryArgs(h),
-		usesGPU: true,
-		limits:  ProcessLimits{wall: hardwareTry, CPU: hardwareTry, memory: hardwareMemory, urgency: Watched},
-	})
-	r.log.Debug("tested a hardware encoder", "encoder", h.Name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", LogText(res.stderr))
+func (hw *Hardware) works(ctx context.Context, h HardwareEncoder) bool {
+	trial := hw.tools.ffmpeg(tryArgs(h), nil, ProcessLimits{wall: hardwareTry, CPU: hardwareTry, memory: hardwareMemory, urgency: Watched})
+	trial.usesGPU = true
+	res, err := runChild(ctx, trial)
+	hw.log.Debug("tested a hardware encoder", "encoder", h.Name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", LogText(res.stderr))
 	return err == nil && res.ok
 }
 
@@ -148,16 +156,16 @@ func tryArgs(h HardwareEncoder) []string {
 }
 
 // working returns the hardware encoders that were found to work.
-func (r *Runner) working() []HardwareEncoder {
-	if found := r.hardware.Load(); found != nil {
+func (hw *Hardware) working() []HardwareEncoder {
+	if found := hw.found.Load(); found != nil {
 		return *found
 	}
 	return nil
 }
 
-// HardwareFor returns the best working hardware encoder for a codec, or the zero value.
-func (r *Runner) HardwareFor(codec string) HardwareEncoder {
-	for _, h := range r.working() {
+// For returns the best working hardware encoder for a codec, or the zero value.
+func (hw *Hardware) For(codec string) HardwareEncoder {
+	for _, h := range hw.working() {
 		if h.Codec == codec {
 			return h
 		}

@@ -28,7 +28,7 @@ func TestHardwareIsTriedAheadOfOtherWork(t *testing.T) {
 	tools := ffmpegtest.Scripted(t, fmt.Sprintf(`while [[ $OSTYPE == linux* && $(ulimit -t) == unlimited ]]; do :; done; [ "$(nice)" -le $((%s + %d)) ]`,
 		own, ffmpeg.Niceness(ffmpeg.Watched)), "")
 	tools.Encoders, tools.KeepPriority = []string{"h264_nvenc"}, false
-	if got := ffmpegtest.New(t, ffmpeg.Config{Tools: tools}).ProbeHardware(t.Context()); len(got) != 1 {
+	if got := ffmpegtest.New(t, ffmpeg.Config{Tools: tools}).Hardware().Probe(t.Context()); len(got) != 1 {
 		t.Errorf("got %v, want h264_nvenc", got)
 	}
 }
@@ -75,7 +75,7 @@ func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
 	tools := ffmpegtest.Scripted(t, secondCardScript, "")
 	tools.Encoders = []string{"libopus", "vp9_vaapi"}
 	r := ffmpegtest.New(t, ffmpeg.Config{Tools: tools})
-	if got := ffmpeg.ProbeCards(r, t.Context(), []string{"first", "second", "third"}); len(got) != 1 {
+	if got := ffmpeg.ProbeCards(r.Hardware(), t.Context(), []string{"first", "second", "third"}); len(got) != 1 {
 		t.Fatalf("got %v, want vp9_vaapi", got)
 	}
 	p := encode.Task{Params: ffmpeg.Params{Input: ffmpegtest.Film(t), Output: filepath.Join(t.TempDir(), "out"), Threads: 1},

@@ -18,16 +18,17 @@ import (
 // why. The error is [ErrUnfit] for a file without video, [ErrBusy] for a temporary problem of this
 // node, the context's, or a system error.
 func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media.Index, error) {
-	x, complaint, err := r.index(ctx, path, info)
+	in := indexing{r, path, info}
+	x, complaint, err := in.exact(ctx)
 	switch {
 	case err != nil:
 	case x.LacksTimes() && info.IsSpliced():
 		x.Unfit = UnfitSpliced
 	case x.LacksTimes():
-		return r.looseIndex(ctx, path, info, x)
+		return in.loose(ctx, x)
 	case complaint != "" && x.Unfit == "":
 		if x = (media.Index{Size: x.Size, Unfit: "It is damaged."}); onlyOfDecoder(complaint, info.Main()) {
-			x, err = r.looseIndex(ctx, path, info, x)
+			x, err = in.loose(ctx, x)
 			x.Head = []media.Span{{To: x.Size}} // its errors would hide those that a hole causes
 		}
 	}
@@ -39,7 +40,7 @@ const UnfitSpliced = "Its tracks change midway."
 // IndexCopy is like [Runner.Index] for the output of [transcode.Transcoder.Remux], but tolerates damage. A
 // damaged or truncated video stays so in its copy, and the rest of it can still be played.
 func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (media.Index, error) {
-	x, _, err := r.index(ctx, path, info)
+	x, _, err := indexing{r, path, info}.exact(ctx)
 	return x.ForLevel9(), err // nodes of every version share it
 }
 
@@ -49,7 +50,7 @@ func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, 
 	if CheckPath(path) != nil || blocks.Size() != info.Size {
 		return x, false
 	}
-	first := r.firstPackets(ctx, path, info, blocks.FirstPackets())
+	first := indexing{r, path, info}.firstPackets(ctx, blocks.FirstPackets())
 	if first == nil {
 		return x, false
 	}
@@ -63,7 +64,7 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 	if CheckPath(path) != nil || info.Container != media.MOV {
 		return x, false
 	}
-	first := r.firstPackets(ctx, path, info, compared)
+	first := indexing{r, path, info}.firstPackets(ctx, compared)
 	f, err := os.Open(path)
 	if err != nil {
 		return x, false
@@ -80,10 +81,17 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 	return x, err == nil && x.Unfit == ""
 }
 
+// An indexing lists the video packets of one file.
+type indexing struct {
+	runner *Runner
+	path   string // absolute
+	info   media.Info
+}
+
 // firstPackets lists the first n packets of a video. It returns nil if ffprobe has any complaint.
-func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info, n int) (first *indexer.PacketTable) {
-	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(n)}, packetArgs(path, info.Container, info.Main().Index)...)
-	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
+func (in indexing) firstPackets(ctx context.Context, n int) (first *indexer.PacketTable) {
+	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(n)}, packetArgs(in.path, in.info.Container, in.info.Main().Index)...)
+	unfit, complaint, err := in.runner.listRows(ctx, in.path, 0, child{path: in.runner.tools.FFprobe, args: args}, func() *RowWriter {
 		first = &indexer.PacketTable{}
 		return &RowWriter{Take: first.Take}
 	})
@@ -93,35 +101,35 @@ func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info,
 	return first
 }
 
-// index is like [Runner.Index] but also returns FFmpeg's error messages.
-func (r *Runner) index(ctx context.Context, path string, info media.Info) (x media.Index, complaint string, err error) {
-	film, ok := info.Video()
+// exact is like [Runner.Index] but also returns FFmpeg's error messages.
+func (in indexing) exact(ctx context.Context) (x media.Index, complaint string, err error) {
+	film, ok := in.info.Video()
 	if !ok {
 		return x, "", &Error{Kind: Unfit, Msg: "The file has no video."}
 	}
-	if err := CheckPath(path); err != nil {
+	if err := CheckPath(in.path); err != nil {
 		return x, "", err
 	}
-	x.Size = info.Size
-	x.Unfit = info.Container.Uncuttable()
+	x.Size = in.info.Size
+	x.Unfit = in.info.Container.Uncuttable()
 	if x.Unfit != "" {
 		return x, "", nil
 	}
 	var table *indexer.PacketTable
-	lister := child{path: r.tools.FFprobe, args: packetArgs(path, info.Container, film.Index)}
-	x.Unfit, complaint, err = r.listRows(ctx, path, info.Size, lister, func() *RowWriter {
+	lister := child{path: in.runner.tools.FFprobe, args: packetArgs(in.path, in.info.Container, film.Index)}
+	x.Unfit, complaint, err = in.runner.listRows(ctx, in.path, in.info.Size, lister, func() *RowWriter {
 		table = &indexer.PacketTable{}
 		return &RowWriter{Take: table.Take}
 	})
 	if err != nil || x.Unfit != "" {
 		return x, "", err
 	}
-	f, err := os.Open(path)
+	f, err := os.Open(in.path)
 	if err != nil {
 		return media.Index{}, "", fmt.Errorf("index: %w", err)
 	}
 	defer f.Close()
-	if x, err = table.Index(x, f, info.Container); err != nil {
+	if x, err = table.Index(x, f, in.info.Container); err != nil {
 		return media.Index{}, "", fmt.Errorf("index: %w", err)
 	}
 	return x, complaint, nil
@@ -150,10 +158,9 @@ func (r *Runner) listRows(ctx context.Context, path string, size int64, c child,
 
 // packetArgs returns the ffprobe arguments that list a stream's packets.
 func packetArgs(path string, c media.Container, stream int) []string {
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
-		"-print_format", "compact=nokey=1",
+	args := ffprobeArgs("error", "-print_format", "compact=nokey=1",
 		"-select_streams", strconv.Itoa(stream),
-		"-show_entries", packetEntries}
+		"-show_entries", packetEntries)
 	if c == media.MOV {
 		// The sample table has all we need, so the media data may be a hole in a sparse file. A
 		// parser would report that as damage.

@@ -11,37 +11,37 @@ import (
 	"malla/node/media/indexer"
 )
 
-// looseIndex builds the loose index of a video whose exact index is unfit.
-func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, exact media.Index) (media.Index, error) {
+// loose builds the loose index of a video whose exact index is unfit.
+func (in indexing) loose(ctx context.Context, exact media.Index) (media.Index, error) {
 	var table *indexer.LooseTable
-	args := packetArgs(path, info.Container, info.Main().Index)
+	args := packetArgs(in.path, in.info.Container, in.info.Main().Index)
 	args[slices.Index(args, packetEntries)] = "packet=pts,dts,size,pos,flags:stream=id,r_frame_rate,time_base:format=start_time"
-	unfit, _, err := r.listRows(ctx, path, info.Size, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
+	unfit, _, err := in.runner.listRows(ctx, in.path, in.info.Size, child{path: in.runner.tools.FFprobe, args: args}, func() *RowWriter {
 		table = &indexer.LooseTable{}
 		return &RowWriter{Take: table.Take}
 	})
-	p := Params{Input: path, Info: info}
-	if err == nil && unfit == "" && info.Container.IsMPEG() {
-		if err = r.ScanInput(ctx, &p); err == nil && table.MayJump() {
-			unfit, err = r.followClock(ctx, p, table)
+	p := Params{Input: in.path, Info: in.info}
+	if err == nil && unfit == "" && in.info.Container.IsMPEG() {
+		if err = in.runner.ScanInput(ctx, &p); err == nil && table.MayJump() {
+			unfit, err = in.followClock(ctx, p, table)
 		}
 	}
 	if err != nil || unfit != "" {
-		return media.Index{Size: info.Size, Unfit: unfit}, err
+		return media.Index{Size: in.info.Size, Unfit: unfit}, err
 	}
-	f, err := os.Open(path)
+	f, err := os.Open(in.path)
 	if err != nil {
 		return media.Index{}, fmt.Errorf("index: %w", err)
 	}
 	defer f.Close()
-	x, err := table.Index(media.Index{Size: info.Size, Unfit: exact.Unfit}, f, info)
+	x, err := table.Index(media.Index{Size: in.info.Size, Unfit: exact.Unfit}, f, in.info)
 	x.MPEG.FalseJumps = x.Loose && p.Scan.FalseJumps
 	return x, err
 }
 
 // followClock asks FFmpeg how it bridges the jumps of an MPEG stream's clock. That depends on the
 // audio, so it decodes the same tracks as a conversion.
-func (r *Runner) followClock(ctx context.Context, p Params, table *indexer.LooseTable) (unfit string, err error) {
+func (in indexing) followClock(ctx context.Context, p Params, table *indexer.LooseTable) (unfit string, err error) {
 	args := slices.Concat(QuietArgs("error", 1), p.DiscontinuityArgs(), p.GuardArgs(), []string{"-i", p.Source(), "-map", StreamSpec(p.Info.Main())})
 	for _, s := range p.Info.Streams {
 		if s.IsAudio() {
@@ -50,7 +50,7 @@ func (r *Runner) followClock(ctx context.Context, p Params, table *indexer.Loose
 	}
 	args = append(args, "-c:v", "copy", "-copyinkf", "-c:a", "pcm_s16le", "-f", "framecrc", "pipe:1")
 	var times []string
-	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFmpeg, args: args}, func() *RowWriter {
+	unfit, _, err = in.runner.listRows(ctx, p.Input, p.Info.Size, child{path: in.runner.tools.FFmpeg, args: args}, func() *RowWriter {
 		times = nil
 		return &RowWriter{Take: func(row []string) error {
 			if f := strings.SplitN(row[0], ",", 3); len(f) == 3 && f[0] == "0" {

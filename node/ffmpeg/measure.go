@@ -20,11 +20,11 @@ func (r *Runner) doubtsDuration(info media.Info) bool {
 // measure finds the duration by reading the whole file without decoding. It is for files without a
 // reliable header: browser recordings, raw MP3 and ADTS. If it runs out of time, ffprobe's estimate
 // stays. It returns only errors of this node or of ctx.
-func (r *Runner) measure(ctx context.Context, path string, info *media.Info) error {
-	info.Estimated, info.Measured = info.Duration > 0, true
+func (p probing) measure(ctx context.Context) error {
+	p.info.Estimated, p.info.Measured = p.info.Duration > 0, true
 	// The packets of these may all have the time 0.
-	decode := info.Kind == media.Audio && (info.Container == media.RM || info.Container == media.MPC8)
-	_, err := r.measureInput(ctx, Params{Input: path, Info: *info}, decode, info)
+	decode := p.info.Kind == media.Audio && (p.info.Container == media.RM || p.info.Container == media.MPC8)
+	_, err := p.runner.measureInput(ctx, Params{Input: p.path, Info: *p.info}, decode, p.info)
 	return err
 }
 
@@ -62,13 +62,7 @@ func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *
 		complaints := ""
 		for some := range slices.Chunk(tracks, atOnce) {
 			var own Progress
-			res, err = runChild(ctx, child{
-				path:   r.tools.FFmpeg,
-				launch: r.tools.launch(),
-				args:   measureArgs(p, some, decode),
-				stdout: &progressReader{report: func(p Progress) { own = p }},
-				limits: limits,
-			})
+			res, err = runChild(ctx, r.tools.ffmpeg(measureArgs(p, some, decode), &progressReader{report: func(p Progress) { own = p }}, limits))
 			if err != nil || !res.ok {
 				return res, err
 			}
@@ -96,23 +90,23 @@ func (r *Runner) measureInput(ctx context.Context, p Params, decode bool, info *
 }
 
 // measureRate replaces a suspicious frame rate with that of the first packets. It returns only errors of this node or of ctx.
-func (r *Runner) measureRate(ctx context.Context, path string, info *media.Info) error {
+func (p probing) measureRate(ctx context.Context) error {
 	const packets, reordered = 200, 16
-	film := info.MainVideo()
+	film := p.info.MainVideo()
 	if film == nil {
 		return nil
 	}
-	raw := info.Container.IsRawVideo() && film.FPS == 25                // which FFmpeg 7 and later say of all such files
-	if !raw && !film.WrongRate || info.Duration <= 0 && film.FPS == 0 { // [Runner.measure] will find it
+	raw := p.info.Container.IsRawVideo() && film.FPS == 25                // which FFmpeg 7 and later say of all such files
+	if !raw && !film.WrongRate || p.info.Duration <= 0 && film.FPS == 0 { // [probing.measure] will find it
 		return nil
 	}
 	var times []float64
-	entries, byDuration := "packet=pts_time,dts_time", raw && info.Container != media.MPEG4
+	entries, byDuration := "packet=pts_time,dts_time", raw && p.info.Container != media.MPEG4
 	if byDuration {
 		entries = "packet=duration_time"
 	}
 	args := []string{"-select_streams", strconv.Itoa(film.Index), "-read_intervals", "%+#" + strconv.Itoa(packets), "-show_entries", entries}
-	_, err := r.ProbeRows(ctx, Params{Input: path, Info: *info}, args, func() func([]string) error {
+	_, err := p.runner.ProbeRows(ctx, Params{Input: p.path, Info: *p.info}, args, func() func([]string) error {
 		times = nil
 		return func(f []string) error {
 			for _, text := range f[1:min(3, len(f))] {

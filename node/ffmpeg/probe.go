@@ -8,7 +8,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -54,7 +53,8 @@ func (r *Runner) Peek(ctx context.Context, path string) (info media.Info, unsure
 	if info, unsure, err = r.runProbe(ctx, path); err != nil || unsure {
 		return media.Info{}, unsure, err
 	}
-	if spliced, shorter := r.needsReading(path, info); spliced || shorter {
+	file := probing{r, path, &info}
+	if spliced, shorter := file.needsReading(); spliced || shorter {
 		return media.Info{}, true, nil
 	}
 	r.completeFile(path, &info)
@@ -83,14 +83,15 @@ func (r *Runner) ProbeWithFFmpeg(ctx context.Context, path string) (media.Info, 
 	if err != nil {
 		return media.Info{}, err
 	}
-	spliced, shorter := r.needsReading(path, info)
+	file := probing{r, path, &info}
+	spliced, shorter := file.needsReading()
 	if spliced {
-		if err := r.describeSpliced(ctx, path, &info); err != nil || info.IsSpliced() {
+		if err := file.describeSpliced(ctx); err != nil || info.IsSpliced() {
 			return info, err
 		}
 	}
 	if unsure || shorter {
-		if err := r.measure(ctx, path, &info); err != nil {
+		if err := file.measure(ctx); err != nil {
 			return media.Info{}, err
 		}
 	}
@@ -115,6 +116,13 @@ func (r *Runner) skimFile(path string) (media.Info, bool) {
 	return info, ok && err == nil
 }
 
+// A probing completes what ffprobe has said about the headers of a file.
+type probing struct {
+	runner *Runner
+	path   string // absolute
+	info   *media.Info
+}
+
 // runProbe runs ffprobe on the headers. unsure reports that they have no reliable duration.
 func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, unsure bool, err error) {
 	if err := CheckPath(path); err != nil {
@@ -124,64 +132,59 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	if err != nil {
 		return media.Info{}, false, err
 	}
-	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(size)
-	res, err := examine(ctx, path, limits, func() (outcome, error) {
-		out.Reset()
-		return runChild(ctx, child{
-			path:   r.tools.FFprobe,
-			launch: r.tools.launch(),
-			args:   probeArgs(path, container),
-			stdout: out,
-			limits: limits,
-		})
-	})
+	out, res, err := r.probeHeaders(ctx, path, size, probeArgs(path, container))
 	if err != nil {
 		return media.Info{}, false, probeFailure(err, path, res)
 	}
 	if !res.ok {
 		return media.Info{}, false, unreadable(container, path, res)
 	}
-	info, err = ffprobe.Parse(out.Bytes(), container, size)
+	info, err = ffprobe.Parse(out, container, size)
 	if err != nil {
 		return media.Info{}, false, &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, container.Name()), Log: err.Error() + "\n" + LogText(res.stderr, path)}
 	}
-	if _, ok := info.Audio(); !ok {
-		if _, ok := info.Video(); !ok {
-			return media.Info{}, false, noStreams(info, path, res)
-		}
+	if mainTracks(info) == nil {
+		return media.Info{}, false, noStreams(info, path, res)
 	}
-	unread := r.markEmptyTracks(path, &info)
-	if err := r.probeVideo(ctx, path, &info); err != nil {
+	file := probing{r, path, &info}
+	unread := file.markEmptyTracks()
+	if err := file.probeVideo(ctx); err != nil {
 		return media.Info{}, false, err
 	}
-	if err := r.measureRate(ctx, path, &info); err != nil {
+	if err := file.measureRate(ctx); err != nil {
 		return media.Info{}, false, err
 	}
 	guessed := timedByPackets[container] && strings.Contains(res.stderr, "Estimating duration from bitrate")
 	return info, info.Duration <= 0 || uncounted || unread || guessed || startsLate(info) || r.doubtsDuration(info), nil
 }
 
-// markEmptyTracks calls [mediafile.MarkEmptyTracks] on the file at path.
-func (r *Runner) markEmptyTracks(path string, info *media.Info) (unsure bool) {
-	defer r.RecoverParser()
-	f, err := os.Open(path)
+// markEmptyTracks calls [mediafile.MarkEmptyTracks] on the file.
+func (p probing) markEmptyTracks() (unsure bool) {
+	defer p.runner.RecoverParser()
+	f, err := os.Open(p.path)
 	if err != nil {
 		return false // a later read will report the error
 	}
 	defer f.Close()
-	return mediafile.MarkEmptyTracks(f, info)
+	return mediafile.MarkEmptyTracks(f, p.info)
 }
 
 // timedByPackets lists the containers for which a duration estimated from the bitrate is
 // meaningless. Live recordings in them have no other.
 var timedByPackets = map[media.Container]bool{media.MOV: true, media.Matroska: true, media.WebM: true, media.FLV: true}
 
-// probeLimits returns the limits for an ffprobe that reads headers. CPU time depends on the file,
-// but wall time also depends on the node's load.
-func (r *Runner) probeLimits(size int64) ProcessLimits {
+// probeHeaders runs an ffprobe that reads the headers of a file of that size, and returns what it prints. Errors are
+// as for [examine]. CPU time depends on the file, but wall time also depends on the node's load.
+func (r *Runner) probeHeaders(ctx context.Context, path string, size int64, args []string) ([]byte, outcome, error) {
 	const each = 100 << 20 // bytes per additional second
 	cpu := r.limits.Probe + time.Duration(size/each)*time.Second
-	return ProcessLimits{wall: 6 * cpu, CPU: cpu, memory: r.limits.memoryFor(1), urgency: Quick}
+	limits := ProcessLimits{wall: 6 * cpu, CPU: cpu, memory: r.limits.memoryFor(1), urgency: Quick}
+	out := &CappedBuffer{Limit: maxProbeOutput}
+	res, err := examine(ctx, path, limits, func() (outcome, error) {
+		out.Reset()
+		return runChild(ctx, r.tools.ffprobe(args, out, limits))
+	})
+	return out.Bytes(), res, err
 }
 
 // startsLate reports whether a Matroska file starts so late that it matters whether its duration counts
@@ -304,19 +307,15 @@ func (r *Runner) ProbeOutput(ctx context.Context, p Params) (media.Info, error) 
 
 // ProbeAll returns ffprobe's JSON with everything in the headers of p.Input.
 func (r *Runner) ProbeAll(ctx context.Context, p Params) ([]byte, error) {
-	args := slices.Concat([]string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-print_format", "json=compact=1",
-		"-show_format", "-show_streams", "-show_chapters", "-show_programs", "-show_data_hash", "sha256"}, p.GuardArgs(), []string{"-i", p.Source()})
+	args := slices.Concat(ffprobeArgs("error", "-print_format", "json=compact=1",
+		"-show_format", "-show_streams", "-show_chapters", "-show_programs", "-show_data_hash", "sha256"), p.GuardArgs(), []string{"-i", p.Source()})
 	args[slices.Index(args, "-codec_whitelist")+1] = probeList
-	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(p.Info.Size)
-	res, err := examine(ctx, p.Input, limits, func() (outcome, error) {
-		out.Reset()
-		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: args, stdout: out, limits: limits})
-	})
+	out, res, err := r.probeHeaders(ctx, p.Input, p.Info.Size, args)
 	if err != nil {
 		return nil, probeFailure(err, p.Input, res)
 	}
 	if !res.ok {
 		return nil, unreadable(p.Info.Container, p.Input, res)
 	}
-	return out.Bytes(), nil
+	return out, nil
 }

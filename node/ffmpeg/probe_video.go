@@ -14,36 +14,26 @@ import (
 
 // probeVideo adds the traits of the video that are in its packets and not in the container. It
 // returns only errors of this node or of ctx.
-func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) error {
-	film, ok := info.Video()
+func (p probing) probeVideo(ctx context.Context) error {
+	film, ok := p.info.Video()
 	if !ok {
 		return nil
 	}
-	f, err := os.Open(path)
+	f, err := os.Open(p.path)
 	if err != nil {
 		return fmt.Errorf("probe: %w", err)
 	}
 	defer f.Close()
-	defer r.RecoverParser()
-	mediafile.AddPacketTraits(f, info)
+	defer p.runner.RecoverParser()
+	mediafile.AddPacketTraits(f, p.info)
 	if !film.MayHideLightLevels() {
 		return nil
 	}
-	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(info.Size)
-	_, err = examine(ctx, path, limits, func() (outcome, error) {
-		out.Reset()
-		return runChild(ctx, child{
-			path:   r.tools.FFprobe,
-			launch: r.tools.launch(),
-			args:   keyframeArgs(path, info.Container, film),
-			stdout: out,
-			limits: limits,
-		})
-	})
+	out, _, err := p.runner.probeHeaders(ctx, p.path, p.info.Size, keyframeArgs(p.path, p.info.Container, film))
 	if err != nil && !errors.Is(err, errWall) && !errors.Is(err, errTooMuchOutput) {
 		return err
 	}
-	ffprobe.AddFrameSideData(info, out.Bytes())
+	ffprobe.AddFrameSideData(p.info, out)
 	return nil
 }
 
@@ -53,8 +43,8 @@ func keyframeArgs(path string, c media.Container, film media.Stream) []string {
 	if c.IsMPEG() { // a broadcast starts anywhere
 		packets = "%+#120"
 	}
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-skip_frame", "nokey", "-skip_loop_filter", "all",
-		"-select_streams", strconv.Itoa(film.Index), "-read_intervals", packets, "-print_format", "json=compact=1", "-show_frames"}
+	args := ffprobeArgs("error", "-skip_frame", "nokey", "-skip_loop_filter", "all",
+		"-select_streams", strconv.Itoa(film.Index), "-read_intervals", packets, "-print_format", "json=compact=1", "-show_frames")
 	args = append(args, guardArgs(c, probeList)...)
 	return append(args, "-i", "file:"+path)
 }

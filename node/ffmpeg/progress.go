@@ -1,7 +1,6 @@
 package ffmpeg
 
 import (
-	"bytes"
 	"math"
 	"strconv"
 	"strings"
@@ -28,26 +27,18 @@ type progressReader struct {
 	duration float64 // seconds, 0 for unknown
 	report   func(Progress)
 
-	line    []byte
+	lines   lineBuffer
 	next    Progress
 	last    Progress
 	advance atomic.Int64 // changes of time, frame or size so far
 }
 
 func (p *progressReader) Write(b []byte) (int, error) {
-	for rest := b; len(rest) > 0; {
-		line, after, whole := bytes.Cut(rest, []byte("\n"))
-		if len(p.line)+len(line) <= 4096 {
-			p.line = append(p.line, line...)
-		}
-		if whole {
-			key, value, _ := strings.Cut(string(p.line), "=")
-			p.take(strings.TrimSpace(key), strings.TrimSpace(value))
-			p.line = p.line[:0]
-		}
-		rest = after
-	}
-	return len(b), nil
+	return p.lines.split(b, func(line string) error {
+		key, value, _ := strings.Cut(line, "=")
+		p.take(strings.TrimSpace(key), strings.TrimSpace(value))
+		return nil
+	})
 }
 
 func (p *progressReader) take(key, value string) {

@@ -7,25 +7,35 @@ import (
 
 // RowWriter splits ffprobe's output into lines and fields. Only one goroutine may write to it.
 type RowWriter struct {
-	Take func(f []string) error
-	line []byte
+	Take  func(f []string) error
+	lines lineBuffer
 }
 
 func (r *RowWriter) Write(b []byte) (int, error) {
-	for rest := b; len(rest) > 0; {
-		line, after, whole := bytes.Cut(rest, []byte("\n"))
-		if len(r.line)+len(line) <= 4096 {
-			r.line = append(r.line, line...)
+	return r.lines.split(b, func(line string) error {
+		row, _, _ := strings.Cut(strings.TrimSuffix(line, "\r"), "side_data|") // FFmpeg 4.4 puts no separator before it
+		return r.Take(strings.Split(row, "|"))
+	})
+}
+
+// A lineBuffer keeps the start of a line until its end is written.
+type lineBuffer []byte
+
+// split is like Write, and passes on each line that b completes.
+func (l *lineBuffer) split(b []byte, take func(line string) error) (int, error) {
+	for part := range bytes.Lines(b) {
+		part, whole := bytes.CutSuffix(part, []byte("\n"))
+		if len(*l)+len(part) <= 4096 {
+			*l = append(*l, part...)
 		}
-		if whole {
-			row, _, _ := strings.Cut(strings.TrimSuffix(string(r.line), "\r"), "side_data|") // FFmpeg 4.4 puts no separator before it
-			f := strings.Split(row, "|")
-			r.line = r.line[:0]
-			if err := r.Take(f); err != nil {
-				return 0, err
-			}
+		if !whole {
+			break
 		}
-		rest = after
+		line := string(*l)
+		*l = (*l)[:0]
+		if err := take(line); err != nil {
+			return 0, err
+		}
 	}
 	return len(b), nil
 }

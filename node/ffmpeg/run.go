@@ -115,7 +115,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		wall:      left,
 		stall:     r.limits.Stall,
 		CPU:       left * time.Duration(m.Threads),
-		memory:    r.addressSpace(m),
+		memory:    r.limits.addressSpace(m),
 		FileBytes: uint64(m.MaxBytes) + headroom,
 		urgency:   m.urgency,
 	}
@@ -309,14 +309,14 @@ func failure(res outcome, log string, last Progress, cpu time.Duration) error {
 }
 
 // addressSpace returns the memory limit of a run in bytes.
-func (r *Runner) addressSpace(m Invocation) uint64 {
+func (l Limits) addressSpace(m Invocation) uint64 {
 	switch {
-	case r.limits.Memory != 0:
-		return r.limits.Memory
+	case l.Memory != 0:
+		return l.Memory
 	case m.UsesGPU:
 		return hardwareMemory
 	}
-	return max(r.limits.memoryFor(m.Threads)+pixelMemory*uint64(max(0, m.film.Width*m.film.Height-fullHD))+m.Reserved, 2*m.Peak)
+	return max(l.memoryFor(m.Threads)+pixelMemory*uint64(max(0, m.film.Width*m.film.Height-fullHD))+m.Reserved, 2*m.Peak)
 }
 
 // errorLines returns the error lines of a verbose ffmpeg's stderr.

@@ -21,6 +21,7 @@ import (
 
 // A splicedFile is a file that was split into ordinary ones; see [mediafile.Split].
 type splicedFile struct {
+	runner *Runner
 	dir    string // holds the pieces
 	pieces *media.Pieces
 	tracks []splicedTrack // the video first
@@ -50,39 +51,40 @@ func (t splicedTrack) joined() media.Stream {
 	return s
 }
 
-// needsReading reports whether the file at path is not what its headers say, and in which way.
-func (r *Runner) needsReading(path string, info media.Info) (spliced, shorter bool) {
-	defer r.RecoverParser()
-	f, err := os.Open(path)
+// needsReading reports whether the file is not what its headers say, and in which way.
+func (p probing) needsReading() (spliced, shorter bool) {
+	defer p.runner.RecoverParser()
+	f, err := os.Open(p.path)
 	if err != nil {
 		return false, false // a later read will report the error
 	}
 	defer f.Close()
-	return mediafile.LooksSpliced(f, info), matroska.EndsWithSubtitles(f, info) || mediafile.HasUnknownDuration(f, info)
+	return mediafile.LooksSpliced(f, *p.info), matroska.EndsWithSubtitles(f, *p.info) || mediafile.HasUnknownDuration(f, *p.info)
 }
 
 // describeSpliced corrects the description of a file that looks spliced. It needs as much space as
 // the file, in the same folder. If splitting does not help, info stays as it is.
-func (r *Runner) describeSpliced(ctx context.Context, path string, info *media.Info) error {
-	f, err := r.splitFile(ctx, []string{path}, filepath.Dir(path), *info)
+func (p probing) describeSpliced(ctx context.Context) error {
+	f, err := p.runner.splitFile(ctx, []string{p.path}, filepath.Dir(p.path), *p.info)
 	defer os.RemoveAll(f.dir)
 	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == Damaged {
 		return nil
 	}
-	if err != nil || info.Container == media.Ogg && len(f.pieces.All) == 1 {
+	if err != nil || p.info.Container == media.Ogg && len(f.pieces.All) == 1 {
 		return err
 	}
 	var tracks []media.Stream
 	for _, t := range f.tracks {
 		tracks = append(tracks, t.joined())
 	}
-	info.SetJoinedTracks(tracks, f.pieces)
+	p.info.SetJoinedTracks(tracks, f.pieces)
 	return nil
 }
 
 // splitFile splits the concatenation of paths into a new folder in parent, and probes the pieces.
 // The caller removes that folder, also after an error.
 func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, info media.Info) (f splicedFile, err error) {
+	f.runner = r
 	release, err := r.reserveSpace(info.Size)
 	if err != nil {
 		return f, err
@@ -91,7 +93,7 @@ func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, i
 	if f.dir, err = os.MkdirTemp(parent, "pieces-"); err != nil {
 		return f, fmt.Errorf("working folder: %w", err)
 	}
-	switch err := r.writePieces(ctx, paths, info, &f); {
+	switch err := f.writePieces(ctx, paths, info); {
 	case errors.Is(err, syscall.ENOSPC):
 		return f, &Error{Kind: DiskFull, Msg: msgNoSpaceToJoin}
 	case errors.Is(err, media.ErrPieces):
@@ -99,7 +101,7 @@ func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, i
 	case err != nil:
 		return f, fmt.Errorf("split the file: %w", err)
 	case f.pieces != nil:
-		if err := r.probePieces(ctx, info.Container, &f); err != nil {
+		if err := f.probePieces(ctx, info.Container); err != nil {
 			return f, err
 		}
 	}
@@ -124,8 +126,8 @@ func (r *Runner) reserveSpace(bytes int64) (release func(), err error) {
 
 func (f *splicedFile) piecePath(n int) string { return filepath.Join(f.dir, fmt.Sprint("piece", n)) }
 
-func (r *Runner) writePieces(ctx context.Context, paths []string, info media.Info, f *splicedFile) (err error) {
-	defer r.RecoverParser()
+func (f *splicedFile) writePieces(ctx context.Context, paths []string, info media.Info) (err error) {
+	defer f.runner.RecoverParser()
 	var files []io.Reader
 	for _, path := range paths {
 		file, err := os.Open(path)
@@ -154,7 +156,7 @@ type bufferedFile struct {
 func (f bufferedFile) Close() error { return errors.Join(f.Flush(), f.file.Close()) }
 
 // probePieces sorts the streams of the pieces into tracks. It skips pieces that cannot be read.
-func (r *Runner) probePieces(ctx context.Context, c media.Container, f *splicedFile) error {
+func (f *splicedFile) probePieces(ctx context.Context, c media.Container) error {
 	tracks := map[string]map[int]splicedTrack{"video": {}, "audio": {}, "subtitle": {}} // type -> number -> track
 	var elapsed float64
 	f.origin = math.Inf(1)
@@ -164,10 +166,10 @@ func (r *Runner) probePieces(ctx context.Context, c media.Container, f *splicedF
 			tracks["subtitle"][piece.Track] = splicedTrack{{piece.Subtitles, path}}
 			continue
 		}
-		info, ok := r.skimFile(path)
+		info, ok := f.runner.skimFile(path)
 		if !ok {
 			var err error
-			info, _, err = r.runProbe(ctx, path)
+			info, _, err = f.runner.runProbe(ctx, path)
 			if told := (*Error)(nil); errors.As(err, &told) && (told.Kind == NotMedia || told.Kind == Refused) && !told.HitLimit() {
 				continue
 			}

@@ -81,7 +81,7 @@ func (r *Runner) JoinSpliced(ctx context.Context, p Params) (Result, error) {
 	defer release()
 	args, outputs := append(GlobalArgs(1), "-copyts"), []string{"-c", "copy"}
 	for n, t := range f.tracks {
-		input, err := r.trackInput(ctx, p, f, n)
+		input, err := f.trackInput(ctx, p, n)
 		if err != nil {
 			return Result{}, err
 		}
@@ -136,7 +136,7 @@ func (f splicedFile) spaceToJoin(p Params) int64 {
 
 // trackInput returns the arguments of an input that has all of the n-th track. If needed, it first
 // encodes the pieces in one format.
-func (r *Runner) trackInput(ctx context.Context, p Params, f splicedFile, n int) ([]string, error) {
+func (f splicedFile) trackInput(ctx context.Context, p Params, n int) ([]string, error) {
 	t := f.tracks[n]
 	if t.isCopied(p.Info.Container) {
 		return append(guardArgs(media.MPEGTS, MediaDecoders), "-threads", "1", "-fflags",
@@ -153,7 +153,7 @@ func (r *Runner) trackInput(ctx context.Context, p Params, f splicedFile, n int)
 		}
 		name := fmt.Sprintf("track%d-%d", n, i)
 		p.Input, p.More, p.Output = piece.path, nil, filepath.Join(f.dir, name)
-		if _, err := r.Produce(ctx, r.NewInvocation(p, piece.encodeArgs(p, whole, length)), nil); err != nil {
+		if _, err := f.runner.Produce(ctx, f.runner.NewInvocation(p, piece.encodeArgs(p, whole, length)), nil); err != nil {
 			return nil, err
 		}
 		list += "file " + name + "\n"

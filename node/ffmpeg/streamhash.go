@@ -14,19 +14,11 @@ import (
 // Files that differ only in tags and covers have the same hash. It reads the whole file but
 // decodes nothing. Errors are as for [Runner.Probe].
 func (r *Runner) StreamHash(ctx context.Context, path string, info media.Info) (string, error) {
-	return r.hashOutput(ctx, path, info, hashArgs(path, info), Quick)
-}
-
-// hashOutput returns a hex SHA-256 of what an ffmpeg prints about the file at path.
-func (r *Runner) hashOutput(ctx context.Context, path string, info media.Info, args []string, u Urgency) (string, error) {
-	limits := r.ReadLimits(info.Size, u)
+	limits := r.ReadLimits(info.Size, Quick)
 	sum := sha256.New()
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		sum.Reset()
-		return runChild(ctx, child{
-			path: r.tools.FFmpeg, launch: r.tools.launch(),
-			args: args, stdout: sum, limits: limits,
-		})
+		return runChild(ctx, r.tools.ffmpeg(hashArgs(path, info), sum, limits))
 	})
 	if err != nil {
 		return "", probeFailure(err, path, res)

@@ -49,9 +49,8 @@ func (t Timing) Media() []StreamTiming {
 
 // timesArgs returns the ffprobe arguments that list all packets of a file that malla wrote.
 func timesArgs(path string, c media.Container) []string {
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
-		"-print_format", "compact=nokey=1",
-		"-show_entries", "packet=stream_index,pts,dts,duration:stream=index,codec_name,codec_type,time_base:format=duration"}
+	args := ffprobeArgs("error", "-print_format", "compact=nokey=1",
+		"-show_entries", "packet=stream_index,pts,dts,duration:stream=index,codec_name,codec_type,time_base:format=duration")
 	args = append(args, OwnGuardArgs(c, DemuxerList, string(NUT))...)
 	return append(args, "-i", "file:"+path)
 }
@@ -80,13 +79,7 @@ func (r *Runner) ProbePackets(ctx context.Context, path string, c media.Containe
 	limits := r.ReadLimits(st.Size(), Film)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		table = &timesTable{}
-		return runChild(ctx, child{
-			path:   r.tools.FFprobe,
-			launch: r.tools.launch(),
-			args:   slices.Concat(options, timesArgs(path, c)),
-			stdout: &RowWriter{Take: table.take},
-			limits: limits,
-		})
+		return runChild(ctx, r.tools.ffprobe(slices.Concat(options, timesArgs(path, c)), &RowWriter{Take: table.take}, limits))
 	})
 	tooMuch := errors.Is(err, errWall) || errors.Is(err, indexer.ErrTooMany)
 	if err != nil && !tooMuch {

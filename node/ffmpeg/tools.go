@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"fmt"
+	"io"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -49,6 +50,16 @@ type launch struct {
 
 func (t Tools) launch() launch {
 	return launch{unsandboxed: t.Free != nil, keepPriority: t.KeepPriority}
+}
+
+// ffmpeg returns a run of ffmpeg. stdout may be nil.
+func (t Tools) ffmpeg(args []string, stdout io.Writer, limits ProcessLimits) child {
+	return child{path: t.FFmpeg, launch: t.launch(), args: args, stdout: stdout, limits: limits}
+}
+
+// ffprobe returns a run of ffprobe.
+func (t Tools) ffprobe(args []string, stdout io.Writer, limits ProcessLimits) child {
+	return child{path: t.FFprobe, launch: t.launch(), args: args, stdout: stdout, limits: limits}
 }
 
 // Locate finds ffmpeg and ffprobe, in PATH if no path is given, and queries their capabilities. It

@@ -107,7 +107,7 @@ func (rs *runs) encode(ctx context.Context, r *run, o wire.Order, dir string) (_
 	}
 	var report encode.Report
 	if o.Segment == nil {
-		if err = rs.cfg.Reserve(min(o.Info.Size, plan.New(t.Request, t.Info).GuessBytes())); err == nil {
+		if err = rs.cfg.Reserve(min(o.Info.Size, plan.New(t.Request, t.Info).Size().Guess())); err == nil {
 			report, err = rs.cfg.Encoder.Convert(ctx, t, progress)
 		}
 	} else {

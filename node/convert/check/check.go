@@ -42,7 +42,7 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 	copied, short := c.Kept.Copied(), false
 	if !c.NonVideo {
 		c.Out.Streams = c.withEmptySounds()
-		strict := copied.Film && !c.Plan.MustCopyVideo() || copied.Sound && len(c.Plan.OptionalCopies(c.Kept)) > 0
+		strict := copied.Film && !c.Plan.MustCopyVideo() || copied.Sound && len(c.Plan.Audio.OptionalCopies(c.Kept)) > 0
 		if strict {
 			err = checkCopy(c.Plan, c.Out.Info, copied, c.Run.Frames)
 		} else {
@@ -65,7 +65,7 @@ func (c Comparison) Judge() (notes []note.Note, err error) {
 	for _, f := range c.flaws() {
 		bad := &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The output does not match the input. " + f.note.Text, Log: c.Run.Log}
 		switch {
-		case f.of.Type == "audio" && c.Kept.Copies(f.of) && !c.Plan.MustCopy(f.of):
+		case f.of.Type == "audio" && c.Kept.Copies(f.of) && !c.Plan.Audio.MustCopy(f.of):
 			return nil, &CopiedAudioError{bad, f.of.Index}
 		case f.grave && !damaged, f.of.Type == "video" && copied.Film && !c.Plan.MustCopyVideo():
 			return nil, bad

@@ -110,7 +110,7 @@ func checkSounds(p plan.Plan, out media.Info) error {
 		a, sound := p.Audio.For(in), got[i]
 		copied := p.Tracks.Copies(in) && (sound.Codec == in.Codec || in.Codec == "mp2" && sound.Codec == "mp3") // MP4 has one name for both
 		switch {
-		case !copied && (sound.Codec != a.Codec.ID || p.MustCopy(in)): // the node that joins segments does not know which tracks were mended
+		case !copied && (sound.Codec != a.Codec.ID || p.Audio.MustCopy(in)): // the node that joins segments does not know which tracks were mended
 			return badOutput("its audio is not " + a.Codec.ID)
 		case a.Channels != 0 && sound.Channels != a.Channels:
 			return badOutput(fmt.Sprintf("its audio has %d channels instead of %d", sound.Channels, a.ChannelsOf(in)))

@@ -85,7 +85,7 @@ func (c Comparison) audioFlaws(p plan.StreamPair) (all []flaw) {
 		all = append(all, flaw{note: n, of: p.In})
 	}
 	// With more than two channels, the encoder may lack the layout, and mixes the others in.
-	if got, want := p.Out.Channels, c.Plan.Audio.ChannelsOf(p.In); got > 0 && got <= 2 && got*2 <= want && !c.Plan.MustCopy(p.In) {
+	if got, want := p.Out.Channels, c.Plan.Audio.ChannelsOf(p.In); got > 0 && got <= 2 && got*2 <= want && !c.Plan.Audio.MustCopy(p.In) {
 		n := note.ChannelsMissing.With(p.Name, strconv.Itoa(got), strconv.Itoa(want))
 		all = append(all, flaw{note: n, of: p.In, grave: true})
 	}

@@ -34,7 +34,7 @@ func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, p
 	if err != nil {
 		return report, err
 	}
-	if err = e.checkJoined(ctx, a, x, j, &report); err != nil {
+	if err = e.check(a, &report).compareJoined(ctx, x, j); err != nil {
 		e.runner.Discard(a.Output)
 	}
 	return report, err
@@ -73,16 +73,16 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
 	}
 	if err == nil {
-		err = e.completeHeader(ctx, a, &report)
+		err = e.edit(a, &report).completeHeader(ctx)
 	}
 	if err == nil {
-		err = e.completeJoinedTags(ctx, a, j.Rest, &report)
+		err = e.edit(a, &report).completeJoinedTags(ctx, j.Rest)
 	}
 	if err == nil {
 		err = a.assembly(x, j).Verify(ctx, e.runner)
 	}
 	if err == nil {
-		err = e.fixFrameRate(a, report.Bytes, true)
+		err = e.edit(a, &report).fixFrameRate(true)
 	}
 	if err != nil {
 		e.runner.Discard(a.Output)

@@ -60,8 +60,8 @@ func (e *Encoder) begin(t Task) (_ attempt, err error) {
 func (a attempt) planned() attempt {
 	a.plan = plan.Revised(a.Request, a.read.withCover(a.Info), a.Findings)
 	a.tracks, a.Bitmaps, a.part = a.plan.Tracks, a.plan.Video.Burned.Codec, plan.Part{}
-	if script, _ := a.burnFiles(); script != nil {
-		a.plan.Video.StretchesText = a.plan.Video.IsStoredShape(subtitle.ASSFrame(script))
+	if script, _ := unpackBurnText(a.BurnText); script != nil {
+		a.plan.Video.StretchesText = a.plan.Video.Overlay().IsStoredShape(subtitle.ASSFrame(script))
 	}
 	if a.bare {
 		a.tracks = a.tracks.Without("subtitle", "attachment", "cover")
@@ -90,7 +90,7 @@ func (a attempt) onlyVideo() attempt {
 // withHardware returns the attempt with this node's hardware encoder, if the request asks for one.
 func (e *Encoder) withHardware(a attempt) attempt {
 	if a.plan.UsesHardware() {
-		a.hwEncoder = e.runner.HardwareFor(a.plan.Video.Codec.ID)
+		a.hwEncoder = e.runner.Hardware().For(a.plan.Video.Codec.ID)
 	}
 	return a
 }
@@ -136,7 +136,7 @@ func makeWorkDir(a attempt) (string, error) {
 			return "", errors.Join(err, os.RemoveAll(dir))
 		}
 	}
-	if err := a.writeBurnText(dir); err != nil {
+	if err := writeBurnText(dir, a.BurnText); err != nil {
 		return "", errors.Join(fmt.Errorf("write subtitles: %w", err), os.RemoveAll(dir))
 	}
 	return dir, nil

@@ -65,7 +65,7 @@ func audioTrackArgs(a attempt, at string, sound media.Stream) []string {
 		args = append(args, "-q"+at, ffmpeg.Number(a.plan.Audio.Quality))
 	}
 	args = append(args, bitDepthArgs(a.plan.Audio, at)...)
-	if filter := strings.TrimSuffix(audioFilter(a, sound)+a.ditherFilter(sound), ","); filter != "" {
+	if filter := strings.TrimSuffix(audioFilter(a, sound)+a.audioChain(sound).ditherFilter(), ","); filter != "" {
 		args = append(args, "-filter"+at, filter)
 	}
 	switch {
@@ -95,10 +95,29 @@ func lowered(rate int) int {
 	return rate
 }
 
+// An audioChain builds the filters of one audio track.
+type audioChain struct {
+	plan    plan.Plan
+	input   media.Info
+	sound   media.Stream
+	times   media.TrackTimes // zero if they are unknown
+	untimed bool             // see [plan.Findings]
+	gapless media.Gapless    // of the input
+}
+
+func (a attempt) audioChain(sound media.Stream) audioChain {
+	c := audioChain{plan: a.plan, input: a.Info, sound: sound, untimed: slices.Contains(a.Findings.Untimed, sound.Index), gapless: a.read.gapless}
+	if sound.Index < len(a.times) {
+		c.times = a.times[sound.Index]
+	}
+	return c
+}
+
 // audioFilter returns the filters that fill a track's gaps, convert it to a channel layout that the
 // encoder accepts, cut off its end and set its volume. Each ends with a comma.
 func audioFilter(a attempt, sound media.Stream) string {
 	a.plan.Audio = a.plan.Audio.For(sound)
+	chain := a.audioChain(sound)
 	_, filter := a.plan.Audio.Codec.InputLayout(sound)
 	if a.fed { // the pipe has no labels, and rounds timestamps
 		filter = ffmpeg.LabelFilter(sound.Layout) + filter
@@ -108,14 +127,14 @@ func audioFilter(a attempt, sound media.Stream) string {
 	}
 	switch {
 	case mayHaveGaps(a.Info, sound):
-		filter += a.gapFilter(sound) + ",aresample=" + a.fillOptions(sound) + ":" + ffmpeg.SafeMix + ","
+		filter += chain.gapFilter() + ",aresample=" + chain.fillOptions() + ":" + ffmpeg.SafeMix + ","
 	case sound.Channels > 2 || a.plan.Audio.Channels != 0:
 		filter += "aresample=" + ffmpeg.SafeMix + ","
 	}
 	if layouts := a.plan.Audio.Layouts(sound); layouts != "" {
 		filter += "aformat=channel_layouts=" + layouts + ","
 	}
-	filter += a.gaplessFilter() + a.cut("atrim") + a.aviDelayFilter(sound)
+	filter += chain.gaplessFilter() + a.cut("atrim") + chain.aviDelayFilter()
 	if heard, ok := a.measured[soundKey(sound)]; ok {
 		filter += heard.filter(a.plan.Audio.Loudness, sound.SampleRate) + ","
 	}
@@ -170,11 +189,11 @@ func bitDepthArgs(a plan.Audio, at string) []string {
 
 // ditherFilter returns the last filter of a track that the user reduces to 16 bits. Plain rounding
 // would distort quiet passages.
-func (a attempt) ditherFilter(sound media.Stream) string {
-	if _, deeper := spec.PCMFor[sound.SampleFormat()]; !deeper || a.plan.Audio.BitDepth != 16 {
+func (c audioChain) ditherFilter() string {
+	if _, deeper := spec.PCMFor[c.sound.SampleFormat()]; !deeper || c.plan.Audio.BitDepth != 16 {
 		return ""
 	}
-	return "aresample=" + strconv.Itoa(cmp.Or(a.plan.Audio.SampleRate, lowered(sound.SampleRate))) + ":osf=s16:dither_method=triangular,"
+	return "aresample=" + strconv.Itoa(cmp.Or(c.plan.Audio.SampleRate, lowered(c.sound.SampleRate))) + ":osf=s16:dither_method=triangular,"
 }
 
 // soundKey identifies an audio track of the output. Unless the user lists them, it is the index of its source.

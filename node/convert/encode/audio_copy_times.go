@@ -26,7 +26,7 @@ func (e *Encoder) checkCopiedTimes(ctx context.Context, a attempt) error {
 	sounds := a.plan.Tracks.Sounds()
 	for i, sound := range sounds {
 		gapless, mayHide := into == media.AVI || into == media.MOV && spec.IsPCM(sound.Codec), a.Info.Container == media.MOV
-		if !a.plan.MustCopy(sound) || !gapless && !mayHide {
+		if !a.plan.Audio.MustCopy(sound) || !gapless && !mayHide {
 			continue
 		}
 		priming := longestPriming

@@ -2,7 +2,6 @@ package encode
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"malla/node/convert/spec"
@@ -24,16 +23,16 @@ func mayHaveGaps(info media.Info, sound media.Stream) bool {
 
 // padsStart reports whether silence precedes a track that starts late. A trimmed conversion may
 // begin in a gap. A whole track in an audio format has nothing to be late for.
-func (a attempt) padsStart(sound media.Stream) bool {
+func (c audioChain) padsStart() bool {
 	const priming = 0.025 // seconds by which tracks that start together seem to differ
-	return a.plan.IsTrimmed() || a.plan.Format.Container == media.AVI ||
-		a.plan.Format.Kind == media.Video && sound.Start-a.Info.StartTime() > priming
+	late := c.plan.Format.Kind == media.Video && c.sound.Start-c.input.StartTime() > priming
+	return c.plan.IsTrimmed() || c.plan.Format.Container == media.AVI || late
 }
 
-// fillOptions returns the options with which aresample follows the timestamps of [attempt.gapFilter].
-func (a attempt) fillOptions(sound media.Stream) string {
+// fillOptions returns the options with which aresample follows the timestamps of [audioChain.gapFilter].
+func (c audioChain) fillOptions() string {
 	options := "async=1:min_hard_comp=" + ffmpeg.Number(ffmpeg.MaxDrift/2)
-	if a.padsStart(sound) {
+	if c.padsStart() {
 		options += ":first_pts=0"
 	}
 	return options
@@ -46,29 +45,26 @@ func (a attempt) fillOptions(sound media.Stream) string {
 // Live recordings stamp packets when they arrive, and following that would chop up their sound.
 // Unlike gaps or overlaps, such jitter steps both ahead and back, so the tolerance grows with the
 // smaller of the two mean steps.
-func (a attempt) gapFilter(sound media.Stream) string {
+func (c audioChain) gapFilter() string {
 	// aresample holds all of a gap in memory, twice. A longer one is filled in several steps.
 	const sampleBytes = 8
-	longest := max(1, ffmpeg.MaxAlloc/2/sampleBytes/max(1, max(sound.Channels, a.plan.Audio.For(sound).Channels)*sound.SampleRate)-1)
+	longest := max(1, ffmpeg.MaxAlloc/2/sampleBytes/max(1, max(c.sound.Channels, c.plan.Audio.For(c.sound).Channels)*c.sound.SampleRate)-1)
 	first := "T"
-	if a.padsStart(sound) {
+	if c.padsStart() {
 		first = fmt.Sprintf("min(T,%d)", longest)
 	}
 	plausible := ""
-	if a.Info.Duration > 0 && !a.Info.Estimated { // a damaged timestamp may lie hours after the end
-		plausible += fmt.Sprintf("*lt(T,%.0f)", a.Info.Duration+2)
+	if c.input.Duration > 0 && !c.input.Estimated { // a damaged timestamp may lie hours after the end
+		plausible += fmt.Sprintf("*lt(T,%.0f)", c.input.Duration+2)
 	}
-	tolerance := ffmpeg.MaxDrift
-	if slices.Contains(a.Findings.Untimed, sound.Index) {
+	tolerance := ffmpeg.MaxDrift + ffmpeg.Micro(c.times.Lace)
+	if c.untimed {
 		plausible += "*0"
 	}
-	if sound.Index < len(a.times) {
-		tolerance += ffmpeg.Micro(a.times[sound.Index].Lace)
-		for _, ahead := range a.times[sound.Index].Strays {
-			plausible += fmt.Sprintf("*gt(abs(ld(drift)-%.3f),0.2)", ahead)
-		}
+	for _, ahead := range c.times.Strays {
+		plausible += fmt.Sprintf("*gt(abs(ld(drift)-%.3f),0.2)", ahead)
 	}
-	if a.Info.Kind == media.Audio { // a clock that restarts; without video, dropping samples gains nothing
+	if c.input.Kind == media.Audio { // a clock that restarts; without video, dropping samples gains nothing
 		plausible += "*gt(ld(drift),-1)"
 	}
 	steps := []string{
@@ -84,5 +80,5 @@ func (a attempt) gapFilter(sound media.Stream) string {
 	return "asetpts='" + gapVariables.Replace(strings.Join(steps, ";")) + "'"
 }
 
-// gapVariables numbers the variables of [attempt.gapFilter], since FFmpeg's have no names.
+// gapVariables numbers the variables of [audioChain.gapFilter], since FFmpeg's have no names.
 var gapVariables = strings.NewReplacer("next", "0", "drift", "1", "before", "2", "back", "3", "ahead", "4", "jumps", "5")

@@ -3,7 +3,6 @@ package encode
 import (
 	"regexp"
 	"strconv"
-	"strings"
 
 	"malla/node/convert/spec"
 	"malla/node/media"
@@ -28,11 +27,7 @@ var peakLevel = regexp.MustCompile(`^.*Peak level dB: (\S+)`)
 // parseExcess returns by how many decibels a track must be lowered, from the last line that its
 // [peakMeter] wrote to stderr. It reports false if the track does not exceed full scale.
 func parseExcess(stderr string, sound media.Stream) (float64, bool) {
-	begin := strings.LastIndex(stderr, "["+peakMeterName(sound)+" ")
-	if begin < 0 {
-		return 0, false
-	}
-	m := peakLevel.FindStringSubmatch(stderr[begin:])
+	m := lastReport(stderr, peakMeterName(sound), peakLevel)
 	if m == nil {
 		return 0, false
 	}

@@ -139,7 +139,7 @@ func cutOrWhole(t *testing.T, r *ffmpeg.Runner, in string, row awkward) {
 		}
 		return
 	}
-	cuts, err := plan.New(p.Request, info).Split(x, 1e6, nil)
+	cuts, err := plan.New(p.Request, info).Splitter(1e6, nil).Split(x)
 	if err != nil {
 		t.Fatal(err)
 	}

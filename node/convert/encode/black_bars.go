@@ -12,7 +12,7 @@ import (
 )
 
 // FindBars returns the request with a crop that removes the black bars which all samples have. The input may
-// be a sparse file with only the bytes around [plan.Plan.BarSamples]. Errors are as for [Encoder.Convert].
+// be a sparse file with only the bytes around [plan.Survey.BarSamples]. Errors are as for [Encoder.Convert].
 func (e *Encoder) FindBars(ctx context.Context, t Task) (spec.Request, error) {
 	a, err := e.begin(t)
 	if err := errors.Join(err, a.CheckInput()); err != nil {
@@ -22,7 +22,7 @@ func (e *Encoder) FindBars(ctx context.Context, t Task) (spec.Request, error) {
 	w, h := film.Size()
 	w, h = w&^1, h&^1
 	var samples []plan.Bars
-	for _, at := range a.plan.BarSamples() {
+	for _, at := range a.plan.Survey().BarSamples() {
 		// Players of 3D and 360° video rely on the layout of the frame.
 		if film.Projection != "" || film.Stereo != "" || len(samples) > 0 && samples[len(samples)-1].Black == (spec.Margins{}) {
 			break
@@ -35,7 +35,7 @@ func (e *Encoder) FindBars(ctx context.Context, t Task) (spec.Request, error) {
 			samples = append(samples, plan.BarsOf(frame, w, h))
 		}
 	}
-	return a.plan.WithBars(plan.CommonBars(samples)), nil
+	return a.plan.Survey().WithBars(plan.CommonBars(samples)), nil
 }
 
 // greyFrame returns the brightness of a frame near a time, or nothing if the file is damaged there.

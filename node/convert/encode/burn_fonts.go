@@ -24,14 +24,15 @@ var ownFont = sync.OnceValues(func() (*sfnt.Font, error) { return sfnt.Parse(gor
 // missingGlyph matches the warning of libass about a character that it draws as a box.
 var missingGlyph = regexp.MustCompile(`failed to find any fallback|Glyph 0x\w+ not found in font`)
 
-// checkFonts adds a note to the report if this machine has no font for some of the text that is burned in during a period
+// fonts adds a note to the report if this machine has no font for some of the text that is burned in during a period
 // of the input. It draws the characters that malla's own font lacks, and reads the warnings. dir is the working folder.
-func (e *Encoder) checkFonts(ctx context.Context, a attempt, dir string, during media.Period, report *Report) error {
+func (o outputCheck) fonts(ctx context.Context, dir string, during media.Period) error {
+	a := o.attempt
 	font, err := ownFont()
 	if a.BurnText == nil || a.skipVideo || a.sample || err != nil {
 		return err
 	}
-	script, _ := a.burnFiles()
+	script, _ := unpackBurnText(a.BurnText)
 	trial, seconds := subtitle.SampleASS(string(script), during, func(r rune) bool {
 		glyph, _ := font.GlyphIndex(nil, r)
 		return glyph == 0
@@ -43,14 +44,15 @@ func (e *Encoder) checkFonts(ctx context.Context, a attempt, dir string, during 
 	if err := os.WriteFile(filepath.Join(dir, name), []byte(trial), 0o600); err != nil {
 		return fmt.Errorf("check the fonts: %w", err)
 	}
-	m := e.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), ffmpeg.LavfiGuardArgs,
-		[]string{"-f", "lavfi", "-i", "color=size=64x48:rate=1:duration=" + strconv.Itoa(seconds), "-vf", a.plan.Video.TextFilter(name), "-f", "null", "-"}))
+	draw := a.plan.Video.Overlay().TextFilter(name)
+	m := o.encoder.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), ffmpeg.LavfiGuardArgs,
+		[]string{"-f", "lavfi", "-i", "color=size=64x48:rate=1:duration=" + strconv.Itoa(seconds), "-vf", draw, "-f", "null", "-"}))
 	m.Dir, m.Output, m.Stderr = dir, "", &ffmpeg.RowWriter{Take: func(line []string) error {
 		if missingGlyph.MatchString(line[0]) {
-			report.Notes = note.Add(report.Notes, note.FontMissing.With())
+			o.report.Notes = note.Add(o.report.Notes, note.FontMissing.With())
 		}
 		return nil
 	}}
-	_, _, err = e.runner.Run(ctx, m, nil)
+	_, _, err = o.encoder.runner.Run(ctx, m, nil)
 	return err
 }

@@ -64,8 +64,8 @@ func (e *Encoder) ReadBurnText(ctx context.Context, t Task) ([]byte, error) {
 		return nil, fmt.Errorf("read subtitles: %w", err)
 	}
 	v := a.plan.Video
-	text := subtitle.FitASS(charset.ToUTF8(script, v.Burned.Language), v.CroppedShares())
-	if v.DimsSubtitles() {
+	text := subtitle.FitASS(charset.ToUTF8(script, v.Burned.Language), v.Overlay().CroppedShares())
+	if v.Overlay().IsDimmed() {
 		text = subtitle.RecolorASS(text, func(rgb [3]uint8) [3]uint8 { return tonemap.TextColor(v.Source.Color, rgb) })
 	}
 	packed := packFile(nil, []byte(text))
@@ -108,9 +108,9 @@ func packFile(packed, file []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(packed, uint32(len(file))), file...)
 }
 
-// burnFiles returns the script and the fonts in a.BurnText.
-func (a attempt) burnFiles() (script []byte, fonts [][]byte) {
-	for rest := a.BurnText; len(rest) >= 4; {
+// unpackBurnText returns the script and the fonts in [Task].BurnText.
+func unpackBurnText(packed []byte) (script []byte, fonts [][]byte) {
+	for rest := packed; len(rest) >= 4; {
 		n := 4 + min(int(binary.BigEndian.Uint32(rest)), len(rest)-4)
 		fonts, rest = append(fonts, rest[4:n]), rest[n:]
 	}
@@ -129,12 +129,12 @@ func (e *Encoder) withBurnText(ctx context.Context, a attempt) (_ attempt, err e
 	return a, err
 }
 
-// writeBurnText puts what [plan.Video.burnTextFilter] reads into a working directory.
-func (a attempt) writeBurnText(dir string) error {
-	if a.BurnText == nil {
+// writeBurnText puts what [plan.Overlay.textFilters] reads into a working directory.
+func writeBurnText(dir string, packed []byte) error {
+	if packed == nil {
 		return nil
 	}
-	script, fonts := a.burnFiles()
+	script, fonts := unpackBurnText(packed)
 	err := errors.Join(os.Mkdir(filepath.Join(dir, plan.FontDir), 0o700), os.WriteFile(filepath.Join(dir, plan.BurnFile), script, 0o600),
 		os.WriteFile(filepath.Join(dir, ffmpeg.FontConfigFile), []byte(fontConfig), 0o600))
 	for i, font := range append(fonts, goregular.TTF, goitalic.TTF, gobold.TTF, gobolditalic.TTF) {

@@ -12,67 +12,80 @@ import (
 	"malla/node/media"
 )
 
-// check compares the output with the input, and adds the differences to the report's notes. It
+// An outputCheck compares what an attempt has written with its input, and adds what it finds to the report.
+type outputCheck struct {
+	encoder *Encoder
+	attempt attempt
+	report  *Report
+}
+
+func (e *Encoder) check(a attempt, report *Report) outputCheck {
+	return outputCheck{encoder: e, attempt: a, report: report}
+}
+
+// compare compares the output with the input, and adds the differences to the report's notes. It
 // returns [ffmpeg.ErrBadOutput] if the output is of no use, or if encoding what was copied may mend it.
-func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, report *Report) (err error) {
+func (o outputCheck) compare(ctx context.Context, c check.Comparison) (err error) {
+	a, report := o.attempt, o.report
 	c.NonVideo, c.Run, c.Lowered = a.skipVideo, report.Result, report.Lowered
 	c.Cuts = max(c.Cuts, a.Scan.Skipped)
 	c.ShownChapters = report.header.Chapters
 	info := nonVideoInfo(a)
 	switch {
 	case a.skipVideo && info.Container == tagsOnly:
-		_, err = e.findDamage(ctx, a, c, report)
+		_, err = o.findDamage(ctx, c)
 		return err
 	case a.skipVideo:
 		c.Shift = float64(nonVideoTarget(a).shift) / 1e6
 	default:
-		if info, err = e.runner.ProbeOutput(ctx, a.Params); err != nil {
+		if info, err = o.encoder.runner.ProbeOutput(ctx, a.Params); err != nil {
 			return err
 		}
 		report.Output = info
 	}
-	if c.Out, err = check.Describe(ctx, e.runner, info, a.Output); err != nil {
+	if c.Out, err = check.Describe(ctx, o.encoder.runner, info, a.Output); err != nil {
 		return err
 	}
 	report.Checking = c.In.Took + c.Out.Took
-	if c.Damage, err = e.findDamage(ctx, a, c, report); err != nil {
+	if c.Damage, err = o.findDamage(ctx, c); err != nil {
 		return err
 	}
-	if c, err = e.withTrueLength(ctx, a, c, report); err != nil {
+	if c, err = o.withTrueLength(ctx, c); err != nil {
 		return err
 	}
 	notes, err := c.Judge()
 	if report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...); err != nil {
 		return err
 	}
-	return e.checkCeiling(ctx, a, report)
+	return o.ceiling(ctx)
 }
 
 // withTrueLength measures the input if the output is not as long as its header says, and nothing else is amiss. The
 // output is then judged by the packets.
-func (e *Encoder) withTrueLength(ctx context.Context, a attempt, c check.Comparison, report *Report) (check.Comparison, error) {
+func (o outputCheck) withTrueLength(ctx context.Context, c check.Comparison) (check.Comparison, error) {
 	mismatch := check.Length(c.Plan, c.Out.Info)
 	explained := errors.Is(mismatch, ffmpeg.ErrShort) && (c.Damage.EndsBadly || len(c.Damage.Spots) > 0 || c.Cuts > 0)
 	if mismatch == nil || explained || c.Joined || c.NonVideo {
 		return c, nil
 	}
-	measured, clean, err := e.runner.Remeasure(ctx, a.Params)
-	p := plan.Revised(c.Plan.Request, a.read.withCover(measured), c.Plan.Findings)
+	measured, clean, err := o.encoder.runner.Remeasure(ctx, o.attempt.Params)
+	p := plan.Revised(c.Plan.Request, o.attempt.read.withCover(measured), c.Plan.Findings)
 	if err != nil || !clean || check.Length(p, c.Out.Info) != nil {
 		return c, err
 	}
 	if errors.Is(mismatch, ffmpeg.ErrShort) {
-		report.Notes = append(report.Notes, c.HeaderNotes()...)
+		o.report.Notes = append(o.report.Notes, c.HeaderNotes()...)
 	}
 	c.Plan, c.In.Info = p, measured
 	return c, nil
 }
 
-// checkJoined is [Encoder.check] for the output of [Encoder.Assemble], which has no input to read.
+// compareJoined is [outputCheck.compare] for the output of [Encoder.Assemble], which has no input to read.
 // [Encoder.Audio] has compared the times and the tags of its output with the input.
-func (e *Encoder) checkJoined(ctx context.Context, a attempt, x media.Index, j Join, report *Report) error {
-	a.tracks = a.tracks.AsEncoded("audio") // any track may have been mended
-	rest, err := check.Describe(ctx, e.runner, nonVideoInfo(a), j.Rest)
+func (o outputCheck) compareJoined(ctx context.Context, x media.Index, j Join) error {
+	o.attempt.tracks = o.attempt.tracks.AsEncoded("audio") // any track may have been mended
+	a := o.attempt
+	rest, err := check.Describe(ctx, o.encoder.runner, nonVideoInfo(a), j.Rest)
 	if err != nil {
 		return err
 	}
@@ -81,7 +94,7 @@ func (e *Encoder) checkJoined(ctx context.Context, a attempt, x media.Index, j J
 	if jumps := x.MPEG.Jumps; len(jumps) > 0 {
 		c.Cuts = -float64(jumps[len(jumps)-1].Shift) * x.TimeBase.Float()
 	}
-	return e.check(ctx, a, c, report)
+	return o.compare(ctx, c)
 }
 
 // assembly describes the joined output for the check of its timestamps.

@@ -32,8 +32,8 @@ func (b *playerBuffer) take(at float64, bytes int64) {
 }
 
 // playThrough plays the video of a file, which p describes, through a buffer.
-func (e *Encoder) playThrough(ctx context.Context, p ffmpeg.Params, c plan.Ceiling) (b playerBuffer, err error) {
-	_, err = e.runner.ProbeRows(ctx, p, []string{"-select_streams", "V:0", "-show_entries", "packet=pts_time,dts_time,size"}, func() func([]string) error {
+func playThrough(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, c plan.Ceiling) (b playerBuffer, err error) {
+	_, err = r.ProbeRows(ctx, p, []string{"-select_streams", "V:0", "-show_entries", "packet=pts_time,dts_time,size"}, func() func([]string) error {
 		b = playerBuffer{ceiling: c}
 		return func(f []string) error {
 			if len(f) < 4 || f[0] != "packet" {
@@ -50,16 +50,17 @@ func (e *Encoder) playThrough(ctx context.Context, p ffmpeg.Params, c plan.Ceili
 	return b, err
 }
 
-// checkCeiling adds a note if the encoded video of a finished output exceeds its highest bitrate. Encoders do that
+// ceiling adds a note if the encoded video of a finished output exceeds its highest bitrate. Encoders do that
 // when even their lowest quality needs more, and hardware does as it likes.
-func (e *Encoder) checkCeiling(ctx context.Context, a attempt, report *Report) error {
+func (o outputCheck) ceiling(ctx context.Context) error {
+	a := o.attempt
 	c, limited := a.plan.Video.Ceiling()
 	if !limited || a.skipVideo || !a.plan.EncodesVideo() {
 		return nil
 	}
-	b, err := e.playThrough(ctx, ffmpeg.Params{Input: a.Output, Info: report.Output, Urgency: a.Urgency}, c)
+	b, err := playThrough(ctx, o.encoder.runner, ffmpeg.Params{Input: a.Output, Info: o.report.Output, Urgency: a.Urgency}, c)
 	if b.empty {
-		report.Notes = append(report.Notes, note.BitrateExceeded.With(strconv.Itoa(c.Rate/1000), note.Decimal(b.firstTimeAt, 1)))
+		o.report.Notes = append(o.report.Notes, note.BitrateExceeded.With(strconv.Itoa(c.Rate/1000), note.Decimal(b.firstTimeAt, 1)))
 	}
 	return err
 }
@@ -72,6 +73,6 @@ func (e *Encoder) pressesCeiling(ctx context.Context, a attempt) bool {
 	}
 	c = c.ForSegment()
 	part := ffmpeg.Params{Input: a.Output, Info: media.Info{Container: partOf(a).container}, Urgency: a.Urgency}
-	b, err := e.playThrough(ctx, part, plan.Ceiling{Rate: c.Rate / 2, Buffer: c.Start / 2})
+	b, err := playThrough(ctx, e.runner, part, plan.Ceiling{Rate: c.Rate / 2, Buffer: c.Start / 2})
 	return b.empty || err != nil
 }

@@ -25,17 +25,18 @@ type damageSearch struct {
 }
 
 // findDamage returns the damage in what an attempt has read, and adds it to the report.
-func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison, report *Report) (found damage.Findings, err error) {
+func (o outputCheck) findDamage(ctx context.Context, c check.Comparison) (found damage.Findings, err error) {
+	a := o.attempt
 	search := a.damage
 	if search == nil {
 		return c.Damage, nil
 	}
 
-	bounded := a.withLongestPause(c)
-	if search.decoded == nil && (report.Complained || lostFrames(bounded) || a.copiesZeros(ctx)) {
-		scope := a.damageScope()
+	bounded := o.withLongestPause(c)
+	if search.decoded == nil && (o.report.Complained || lostFrames(bounded) || o.copiesZeros(ctx)) {
+		scope := o.damageScope()
 		scope.Times = bounded.In.Times
-		if found, err = e.decodeForDamage(ctx, scope, report); err != nil {
+		if found, err = o.decodeForDamage(ctx, scope); err != nil {
 			return found, err
 		}
 		search.decoded = &found
@@ -53,37 +54,39 @@ func (e *Encoder) findDamage(ctx context.Context, a attempt, c check.Comparison,
 
 	suspect := search.decoded != nil || mayHaveOutage(a, c.In) || mayHaveSkipped(a, c)
 	if !search.searched && a.plan.Format.Kind == media.Video && suspect {
-		search.outages, err = damage.Outages(ctx, e.runner, a.Params, file)
+		search.outages, err = damage.Outages(ctx, o.encoder.runner, a.Params, file)
 		if err != nil {
 			return found, err
 		}
 		search.searched = true
 	}
 
-	unwritten, err := damage.Unwritten(ctx, e.runner, a.Params, file)
+	unwritten, err := damage.Unwritten(ctx, o.encoder.runner, a.Params, file)
 	outages := search.outages
 	if seekArgs(a) != nil {
 		outages = damage.AfterSeek(outages, a.plan.From)
 	}
 	found.Spots = spotsWithin(slices.Concat(found.Spots, outages, unwritten), a.plan.From, a.plan.To)
-	report.Damage = damage.Merge(found.Spots)
+	o.report.Damage = damage.Merge(found.Spots)
 	return found, err
 }
 
-// findForeignDamage is [Encoder.findDamage] for an output from another machine, whose release may not look for damage.
-func (e *Encoder) findForeignDamage(ctx context.Context, a attempt, c check.Comparison, report *Report) (damage.Findings, error) {
-	if err := e.runner.ScanInput(ctx, &a.Params); err != nil {
+// findForeignDamage is [outputCheck.findDamage] for an output from another machine, whose release may not look for damage.
+func (o outputCheck) findForeignDamage(ctx context.Context, c check.Comparison) (damage.Findings, error) {
+	a, report := &o.attempt, o.report
+	if err := o.encoder.runner.ScanInput(ctx, &a.Params); err != nil {
 		return damage.Findings{}, err
 	}
 	report.Notes = slices.DeleteFunc(report.Notes, damage.IsNote)
 	report.Complained = report.Complained || ffmpeg.Complains(report.Log, a.Info)
 	a.damage, c.Plan, c.Kept = &damageSearch{}, a.plan, a.tracks
-	return e.findDamage(ctx, a, c, report)
+	return o.findDamage(ctx, c)
 }
 
 // withLongestPause gives the video of an MPEG stream, whose times are not listed, the longest pause that FFmpeg leaves open.
-func (a attempt) withLongestPause(c check.Comparison) check.Comparison {
+func (o outputCheck) withLongestPause(c check.Comparison) check.Comparison {
 	const leftOpen = 11 // seconds
+	a := o.attempt
 	if film, ok := a.Info.Video(); ok && a.Info.Container.IsMPEG() && c.In.Times == nil {
 		c.In.Times = make([]media.TrackTimes, film.Index+1)
 		c.In.Times[film.Index].Longest = a.Scan.Pause + leftOpen
@@ -103,10 +106,11 @@ func lostFrames(c check.Comparison) bool {
 }
 
 // copiesZeros reports whether the attempt decodes no track, and its input seems to have unwritten parts.
-func (a attempt) copiesZeros(ctx context.Context) bool {
+func (o outputCheck) copiesZeros(ctx context.Context) bool {
+	a := o.attempt
 	copied := a.tracks.Copied()
 	checksItself := a.Info.Container == media.Matroska || a.Info.Container == media.WebM
-	decodes := a.plan.Format.Kind == media.Video && !copied.Film || a.plan.Format.Kind == media.Audio && !copied.Sound
+	decodes := (a.plan.Format.Kind == media.Video && !copied.Film) || (a.plan.Format.Kind == media.Audio && !copied.Sound)
 	if decodes || checksItself {
 		return false
 	}
@@ -162,7 +166,8 @@ func mayHaveOutage(a attempt, in check.Description) bool {
 }
 
 // damageScope returns the tracks and the range that the attempt reads.
-func (a attempt) damageScope() damage.Scope {
+func (o outputCheck) damageScope() damage.Scope {
+	a := o.attempt
 	s := damage.Scope{Params: a.Params, Options: append(a.DiscontinuityArgs(), seekArgs(a)...), Until: a.plan.To}
 	if seekArgs(a) != nil {
 		s.Zero = a.plan.From
@@ -175,17 +180,18 @@ func (a attempt) damageScope() damage.Scope {
 	return s
 }
 
-func (e *Encoder) decodeForDamage(ctx context.Context, s damage.Scope, report *Report) (damage.Findings, error) {
+func (o outputCheck) decodeForDamage(ctx context.Context, s damage.Scope) (damage.Findings, error) {
 	if len(s.Tracks) == 0 {
 		return damage.Findings{}, nil
 	}
-	found, run, err := damage.Decode(ctx, e.runner, s)
-	report.Checking += run.CPU
+	found, run, err := damage.Decode(ctx, o.encoder.runner, s)
+	o.report.Checking += run.CPU
 	return found, err
 }
 
 // findSegmentDamage adds the damage among the frames of a segment to its report.
-func (e *Encoder) findSegmentDamage(ctx context.Context, a attempt, x media.Index, s media.Segment, report *Report) (err error) {
+func (o outputCheck) findSegmentDamage(ctx context.Context, x media.Index, s media.Segment) (err error) {
+	a := o.attempt
 	defer os.Remove(a.extractFile())
 	if a, err = a.withExtract(ctx, x, s); err != nil {
 		return err
@@ -197,8 +203,8 @@ func (e *Encoder) findSegmentDamage(ctx context.Context, a attempt, x media.Inde
 	scope := damage.Scope{Params: a.Params, Tracks: []media.Stream{a.Info.Main()}, Options: cut.input, Zero: second(cut.zero)}
 	scope.Until, scope.Continues = to, s.To < len(x.Pictures)
 
-	found, err := e.decodeForDamage(ctx, scope, report)
-	report.Damage = damage.Merge(spotsWithin(found.Spots, from, to))
+	found, err := o.decodeForDamage(ctx, scope)
+	o.report.Damage = damage.Merge(spotsWithin(found.Spots, from, to))
 	return err
 }
 

@@ -50,6 +50,7 @@ func (b *checkBudget) spend(encoded time.Duration, cost float64) bool {
 
 // A pictureCheck compares an encoded segment with its input.
 type pictureCheck struct {
+	encoder *Encoder
 	attempt attempt
 	index   media.Index
 	part    media.Segment
@@ -58,11 +59,11 @@ type pictureCheck struct {
 	ignoresRange bool // before version 7, FFmpeg does not convert a colour range that changes midway
 }
 
-// checkPictures returns [ffmpeg.ErrWrongPictures] if the segment does not look like its input. dir is the working
+// run returns [ffmpeg.ErrWrongPictures] if the segment does not look like its input. dir is the working
 // folder of the encode.
-func (e *Encoder) checkPictures(ctx context.Context, c pictureCheck, dir string, report *Report) error {
+func (c pictureCheck) run(ctx context.Context, dir string, report *Report) error {
 	frames := spread(quickPictures, min(quickFrames, len(c.made.Times)))
-	if e.checks.spend(report.CPU, c.fullCost()) {
+	if c.encoder.checks.spend(report.CPU, c.fullCost()) {
 		frames = spread(fullPictures, len(c.made.Times))
 	}
 	worst := &c.attempt.plan.Request.Video.CRF // decides how much the pictures may differ
@@ -71,37 +72,47 @@ func (e *Encoder) checkPictures(ctx context.Context, c pictureCheck, dir string,
 	}
 	least, _ := c.attempt.plan.Video.Param("qpmin")
 	*worst = max(*worst, float64(least))
-	err := e.comparePictures(ctx, c, frames, dir, report)
-	if errors.Is(err, ffmpeg.ErrWrongPictures) && e.pressesCeiling(ctx, c.attempt) {
+	err := c.compare(ctx, frames, dir, report)
+	if errors.Is(err, ffmpeg.ErrWrongPictures) && c.encoder.pressesCeiling(ctx, c.attempt) {
 		_, *worst = c.attempt.plan.Video.Codec.CRFRange()
-		err = e.comparePictures(ctx, c, frames, dir, report)
+		err = c.compare(ctx, frames, dir, report)
 	}
 	c.ignoresRange = errors.Is(err, ffmpeg.ErrWrongPictures)
 	if c.ignoresRange {
-		return e.comparePictures(ctx, c, frames, dir, report)
+		return c.compare(ctx, frames, dir, report)
 	}
 	return err
 }
 
-// comparePictures compares the frames of the segment that have these numbers.
-func (e *Encoder) comparePictures(ctx context.Context, c pictureCheck, frames []int, dir string, report *Report) error {
-	a := c.attempt
-	source, result := a.Output+".source", a.Output+".result"
-	defer os.Remove(source)
-	defer os.Remove(result)
-	m := e.invocation(a, c.args(frames, source, result))
-	m.Dir = dir
-	checked, _, err := e.runner.Run(ctx, m, nil)
-	report.Checking += checked.CPU
+// compare compares the frames of the segment that have these numbers.
+func (c pictureCheck) compare(ctx context.Context, frames []int, dir string, report *Report) error {
+	pictures, cpu, err := c.encoder.thumbnails(ctx, c.attempt, dir, func(source, result string) []string { return c.args(frames, source, result) })
+	report.Checking += cpu
 	if err != nil {
 		return err
 	}
+	pictures.Count = len(frames)
+	return pictures.Compare(c.attempt.plan, c.index)
+}
+
+// thumbnails runs FFmpeg in a working folder, with arguments that write thumbnails of the input and of the output.
+func (e *Encoder) thumbnails(ctx context.Context, a attempt, dir string, args func(source, result string) []string) (check.Thumbnails, time.Duration, error) {
+	source, result := a.Output+".source", a.Output+".result"
+	defer os.Remove(source)
+	defer os.Remove(result)
+	m := e.invocation(a, args(source, result))
+	m.Dir = dir
+	run, _, err := e.runner.Run(ctx, m, nil)
+	if err != nil {
+		return check.Thumbnails{}, run.CPU, err
+	}
+
 	want, errSource := os.ReadFile(source)
 	got, errResult := os.ReadFile(result)
 	if err := errors.Join(errSource, errResult); err != nil {
-		return fmt.Errorf("check the pictures: %w", err)
+		return check.Thumbnails{}, run.CPU, fmt.Errorf("check the pictures: %w", err)
 	}
-	return check.Thumbnails{Source: want, Result: got, Count: len(frames)}.Compare(a.plan, c.index)
+	return check.Thumbnails{Source: want, Result: got}, run.CPU, nil
 }
 
 // spread returns up to n numbers from 0 to end-1, evenly spaced.

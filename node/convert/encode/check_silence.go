@@ -21,9 +21,10 @@ type silenceError struct {
 
 func (e *silenceError) Unwrap() error { return e.error }
 
-// checkSilence compares the start of each encoded track whose gaps were filled with the input. Sound that has become silence
+// silence compares the start of each encoded track whose gaps were filled with the input. Sound that has become silence
 // is an error, or a note if it is little or the input is damaged. The input is decoded only if the output has silence.
-func (e *Encoder) checkSilence(ctx context.Context, a attempt, report *Report) error {
+func (o outputCheck) silence(ctx context.Context) error {
+	a, report := &o.attempt, o.report
 	const shortest = 10 // seconds; below that, starting FFmpeg once more would take longer than the conversion
 	sounds := a.tracks.Sounds()
 	var filled []int // positions in the output
@@ -37,20 +38,20 @@ func (e *Encoder) checkSilence(ctx context.Context, a attempt, report *Report) e
 	}
 	container := a.plan.Format.Container
 	if a.skipVideo {
-		container = nonVideoTarget(a).container
+		container = nonVideoTarget(*a).container
 	}
 	if a.plan.Duration() > check.SilenceSeconds {
 		a.plan.To = a.plan.From + check.SilenceSeconds
 	}
 	input := slices.Concat(ffmpeg.GlobalArgs(1), []string{"-threads", "1"}, ffmpeg.OwnGuardArgs(container, ffmpeg.DemuxerList),
 		[]string{"-i", "file:" + a.Output})
-	made, err := e.hear(ctx, a, input, filled, report, func(i int) []string {
+	made, err := o.hear(ctx, input, filled, func(i int) []string {
 		return []string{"-map", "0:a:" + strconv.Itoa(i), "-t", strconv.Itoa(check.SilenceSeconds + 2)}
 	})
 	if filled = slices.DeleteFunc(filled, func(i int) bool { return made[i].Silent < check.MinAddedSilence }); err != nil || len(filled) == 0 {
 		return err
 	}
-	original, err := e.hear(ctx, a, decodingArgs(ffmpeg.GlobalArgs(1), a), filled, report, func(i int) []string {
+	original, err := o.hear(ctx, decodingArgs(ffmpeg.GlobalArgs(1), *a), filled, func(i int) []string {
 		return []string{"-map", ffmpeg.StreamSpec(sounds[i]), "-af", a.skipFilter() + a.cut("atrim") + "anull"}
 	})
 	for _, i := range filled {
@@ -72,7 +73,8 @@ func (e *Encoder) checkSilence(ctx context.Context, a attempt, report *Report) e
 }
 
 // hear decodes tracks of one input. pick returns the output options for each. What cannot be decoded has neither sound nor silence.
-func (e *Encoder) hear(ctx context.Context, a attempt, args []string, tracks []int, report *Report, pick func(int) []string) (map[int]check.Hearing, error) {
+func (o outputCheck) hear(ctx context.Context, args []string, tracks []int, pick func(int) []string) (map[int]check.Hearing, error) {
+	a := o.attempt
 	const most = 2 * 4 * check.SilenceRate * check.SilenceSeconds // bytes
 	file := func(i int) string { return a.Output + ".heard" + strconv.Itoa(i) }
 	for _, i := range tracks {
@@ -81,8 +83,8 @@ func (e *Encoder) hear(ctx context.Context, a attempt, args []string, tracks []i
 			"-fs", strconv.Itoa(most), "-f", "f32le", "file:" + file(i)})
 	}
 	a.MaxBytes = most
-	result, _, err := e.runner.Run(ctx, e.invocation(a, args), nil)
-	report.Checking += result.CPU
+	result, _, err := o.encoder.runner.Run(ctx, o.encoder.invocation(a, args), nil)
+	o.report.Checking += result.CPU
 	if told, ok := errors.AsType[*ffmpeg.Error](err); ok && causedByCutting[told.Kind] {
 		return nil, nil
 	} else if err != nil {

@@ -57,7 +57,7 @@ func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
 		}
 		p := Task{Params: ffmpeg.Params{Output: ffmpegtest.Make(t, "out."+format, args...), Info: info}, Request: s}
 		a := newAttempt(p)
-		err := New(r).check(t.Context(), a, check.Comparison{Plan: a.plan, Kept: a.tracks, In: input}, &Report{})
+		err := New(r).check(a, &Report{}).compare(t.Context(), check.Comparison{Plan: a.plan, Kept: a.tracks, In: input})
 		if !errors.Is(err, ffmpeg.ErrBadOutput) || !strings.Contains(err.Error(), "The audio track ends at 2.") {
 			t.Errorf("%s: got %v, want %v and \"The audio track ends at 2.\" in it", format, err, ffmpeg.ErrBadOutput)
 		}

@@ -20,8 +20,8 @@ import (
 )
 
 // withoutGains returns the arguments that remove the [plan.GainTags] tags if the loudness changes.
-func (a attempt) withoutGains() (args []string) {
-	if a.plan.Audio.Loudness == 0 || a.tracks.Copied().Sound || len(a.tracks.Sounds()) == 0 {
+func withoutGains(audio plan.Audio, tracks plan.Tracks) (args []string) {
+	if audio.Loudness == 0 || tracks.Copied().Sound || len(tracks.Sounds()) == 0 {
 		return nil
 	}
 	for _, name := range plan.GainTags {
@@ -74,8 +74,9 @@ func (a attempt) outputTags(written tagmap.Tags, copied spec.Copying) tagmap.Tag
 
 // tagPatches returns the changes that complete the tags and the gapless information of the output. A
 // video or a WAV file changes only if it lacks a tag.
-func (e *Encoder) tagPatches(a attempt, out *os.File, report Report) ([]media.Patch, error) {
-	defer e.runner.RecoverParser()
+func (o outputEditor) tagPatches(out *os.File) ([]media.Patch, error) {
+	a, report := o.attempt, o.report
+	defer o.runner.RecoverParser()
 	made := media.Info{Container: a.plan.Format.Container, Kind: a.plan.Format.Kind}
 	written, _ := mediafile.ReadTags(out, report.Bytes, made)
 	tags := a.outputTags(written, report.Copied)
@@ -88,19 +89,20 @@ func (e *Encoder) tagPatches(a attempt, out *os.File, report Report) ([]media.Pa
 	return mediafile.WriteTags(out, report.Bytes, made.Container, tags, a.outputGapless(mediafile.ReadGapless(out, report.Bytes, made), report.Copied))
 }
 
-// completeTags applies [Encoder.tagPatches] and updates the report. It leaves the output as FFmpeg
+// completeTags applies [outputEditor.tagPatches] and updates the report. It leaves the output as FFmpeg
 // wrote it if it would exceed the requested size.
-func (e *Encoder) completeTags(a attempt, report *Report) (err error) {
+func (o outputEditor) completeTags() (err error) {
+	a := o.attempt
 	out, err := os.OpenFile(a.Output, os.O_RDWR, 0)
 	if err != nil {
 		return fmt.Errorf("write tags: %w", err)
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
-	patches, err := e.tagPatches(a, out, *report)
+	patches, err := o.tagPatches(out)
 	if err != nil {
 		return fmt.Errorf("write tags: %w", err)
 	}
-	size := report.Bytes
+	size := o.report.Bytes
 	for _, patch := range patches {
 		size += patch.Growth()
 	}
@@ -108,18 +110,19 @@ func (e *Encoder) completeTags(a attempt, report *Report) (err error) {
 		return nil
 	}
 	for _, patch := range patches {
-		if err := applyPatch(out, report.Bytes, patch); errors.Is(err, syscall.ENOSPC) {
+		if err := applyPatch(out, o.report.Bytes, patch); errors.Is(err, syscall.ENOSPC) {
 			return &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for the output.", Log: err.Error()}
 		} else if err != nil {
 			return fmt.Errorf("write tags: %w", err)
 		}
-		report.Bytes += patch.Growth()
+		o.report.Bytes += patch.Growth()
 	}
 	return nil
 }
 
 // completeJoinedTags gives an assembled MP4 the tags of rest, the output of [Encoder.Audio].
-func (e *Encoder) completeJoinedTags(ctx context.Context, a attempt, rest string, report *Report) error {
+func (o outputEditor) completeJoinedTags(ctx context.Context, rest string) error {
+	a := &o.attempt
 	if a.plan.Format.Container != media.MOV {
 		return nil
 	}
@@ -128,7 +131,7 @@ func (e *Encoder) completeJoinedTags(ctx context.Context, a attempt, rest string
 		return err
 	}
 	defer in.Close()
-	defer e.runner.RecoverParser()
+	defer o.runner.RecoverParser()
 	a.read.tags, a.read.complete = mediafile.ReadTags(in, in.Size, media.Info{Container: media.MOV, Tags: a.Info.Tags})
-	return e.completeTags(a, report)
+	return o.completeTags()
 }

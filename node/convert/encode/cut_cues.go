@@ -13,25 +13,39 @@ import (
 	"malla/node/subtitles"
 )
 
-// A trim leaves out the subtitles that are on screen at a cut. These functions look for one.
+// A cueRange is the part of a recording whose subtitles the output keeps. A trim leaves out those that are on screen at a cut.
+type cueRange struct {
+	from, to     float64 // seconds of the input; to is 0 for its end
+	recordingEnd float64 // see [plan.Plan.RecordingEnd]
+	duration     float64 // of the input, in seconds
+	seeks        bool    // FFmpeg seeks in the input, so its clock starts at from
+	into         media.Container
+}
+
+func (a attempt) cueRange() cueRange {
+	return cueRange{
+		from: a.plan.From, to: a.plan.To, recordingEnd: a.plan.RecordingEnd(), duration: a.Info.Duration,
+		seeks: seekArgs(a) != nil, into: a.plan.Format.Container,
+	}
+}
 
 // crossesCut reports whether a subtitle is shown within the requested range, but not only there. Its times count from
 // the start of the recording.
-func (a attempt) crossesCut(cue media.Period) bool {
+func (r cueRange) crossesCut(cue media.Period) bool {
 	const rounding = 0.0005
-	atStart := a.plan.From != 0 && cue.From < a.plan.From-rounding && cue.To > a.plan.From+rounding
-	atEnd := a.plan.To != 0 && cue.From < a.plan.To-rounding && cue.To > a.plan.To+boundSlack+rounding
+	atStart := r.from != 0 && cue.From < r.from-rounding && cue.To > r.from+rounding
+	atEnd := r.to != 0 && cue.From < r.to-rounding && cue.To > r.to+boundSlack+rounding
 	return atStart || atEnd
 }
 
-func (a attempt) cueCrossesCut(c subtitles.Cue) bool {
-	return a.crossesCut(media.Period{From: c.From.Seconds(), To: c.To.Seconds()})
+func (r cueRange) cueCrossesCut(c subtitles.Cue) bool {
+	return r.crossesCut(media.Period{From: c.From.Seconds(), To: c.To.Seconds()})
 }
 
-// isOutsideRange reports whether nothing of a subtitle is in the requested range. What it would lose needs no note.
-func (a attempt) isOutsideRange(c subtitle.Cue) bool {
-	before := c.To > c.From && c.To.Seconds() <= a.plan.From
-	return before || a.plan.To != 0 && c.From.Seconds() >= a.plan.To+boundSlack
+// excludes reports whether nothing of a subtitle is in the requested range. What it would lose needs no note.
+func (r cueRange) excludes(c subtitle.Cue) bool {
+	before := c.To > c.From && c.To.Seconds() <= r.from
+	return before || (r.to != 0 && c.From.Seconds() >= r.to+boundSlack)
 }
 
 // cutsUnreadCue reports whether a cut crosses a subtitle in a track other than those that were read as text.
@@ -39,9 +53,9 @@ func (e *Encoder) cutsUnreadCue(ctx context.Context, a attempt, in check.Descrip
 	if !a.plan.IsTrimmed() {
 		return false, nil
 	}
-	zero := a.Info.StartTime()
+	kept, zero := a.cueRange(), a.Info.StartTime()
 	crosses := func(cue media.Period) bool {
-		return a.crossesCut(media.Period{From: cue.From - zero, To: cue.To - zero})
+		return kept.crossesCut(media.Period{From: cue.From - zero, To: cue.To - zero})
 	}
 
 	var untimed []int

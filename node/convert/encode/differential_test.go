@@ -66,14 +66,14 @@ func resultsOf(t *testing.T, r *ffmpeg.Runner, p Task) []notedResult {
 	p.Output = filepath.Join(dir, "whole."+p.Request.Format.Name)
 	must(e.Convert(t.Context(), p, nil))
 	whole := notedResult{p.Output, notes}
-	if planned.WhyUnsplit(1e9, nil) != "" {
+	if planned.Splitter(1e9, nil).WhyUnsplit() != "" {
 		return []notedResult{whole}
 	}
 
 	x := ffmpegtest.Index(t, r, p.Input, p.Info)
 	j := Join{Segments: everyKey(x), Rest: filepath.Join(dir, "rest")}
 	if planned.IsTrimmed() {
-		cuts, err := planned.Split(x, 30e9/float64(planned.Units()), []int{1, 1}) // as if it took 30 s
+		cuts, err := planned.Splitter(30e9/float64(planned.Units()), []int{1, 1}).Split(x) // as if it took 30 s
 		if j.Segments = cuts.Segments; err != nil || cuts.Whole != "" {
 			return []notedResult{whole}
 		}

@@ -3,7 +3,7 @@
 // # Segments
 //
 // Many nodes can encode one video at once. [Encoder.Segment] encodes a segment from a sparse file that has only
-// the bytes listed by [plan.Plan.SegmentSpans]. [Encoder.Audio] encodes everything but the video, or joins
+// the bytes listed by [plan.Timeline.SegmentSpans]. [Encoder.Audio] encodes everything but the video, or joins
 // audio from the pieces of [Encoder.Sound].
 // [Encoder.Assemble] joins the results without encoding, and has every timestamp verified. The rules are:
 //   - A segment is decoded from the keyframe at or before its first frame, also if the GOP is open.

@@ -56,9 +56,9 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 		a.hwEncoder, a.Request.Video.Encoder, a.Request.Options.Encoder = ffmpeg.HardwareEncoder{}, spec.Software, ""
 		return a, note.HardwareFailed.With()
 	}
-	if a.tracks.Copied().Film && !a.plan.MustCopyVideo() || len(a.plan.OptionalCopies(a.tracks)) > 0 {
+	if a.tracks.Copied().Film && !a.plan.MustCopyVideo() || len(a.plan.Audio.OptionalCopies(a.tracks)) > 0 {
 		a.Request = a.Request.WithoutCopying()
-		if len(a.plan.ForcedCopies(a.tracks)) > 0 && len(a.plan.OptionalCopies(a.tracks)) == 0 {
+		if len(a.plan.Audio.ForcedCopies(a.tracks)) > 0 && len(a.plan.Audio.OptionalCopies(a.tracks)) == 0 {
 			return a, note.VideoCopyFailed.With()
 		}
 		if a.plan.MustCopyVideo() {

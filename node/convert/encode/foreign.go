@@ -3,7 +3,6 @@ package encode
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -36,7 +35,7 @@ func (e *Encoder) CheckSegment(ctx context.Context, t Task, x media.Index, s med
 	}
 	report.Frames = int64(len(made.Times))
 	if report.Complained || ffmpeg.Complains(report.Log, a.Info) { // older releases send only the log
-		if err := e.findSegmentDamage(ctx, a, x, s, report); err != nil {
+		if err := e.check(a, report).findSegmentDamage(ctx, x, s); err != nil {
 			return err
 		}
 	}
@@ -49,7 +48,7 @@ func (e *Encoder) CheckSegment(ctx context.Context, t Task, x media.Index, s med
 		return err
 	}
 	defer os.RemoveAll(dir)
-	return e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, dir, report)
+	return pictureCheck{encoder: e, attempt: a, index: x, part: s, made: made}.run(ctx, dir, report)
 }
 
 // CheckConverted checks the output of [Encoder.Convert]: its format, its tracks and their times, and some pictures.
@@ -75,7 +74,7 @@ func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) er
 	}
 	a.Info, _ = withAudioTimes(a.plan, c.In)
 	a, c.In.Info, c.Run.Frames = a.planned(), a.Info, report.Frames
-	if c.Damage, err = e.findForeignDamage(ctx, a, c, report); err != nil {
+	if c.Damage, err = e.check(a, report).findForeignDamage(ctx, c); err != nil {
 		return err
 	}
 	notes, err := a.judgeForeign(c)
@@ -114,23 +113,14 @@ func (e *Encoder) checkSpots(ctx context.Context, a attempt) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	source, result := a.Output+".source", a.Output+".result"
-	defer os.Remove(source)
-	defer os.Remove(result)
 	votes := 0
 	for _, at := range a.spots() {
-		m := e.invocation(a, a.spotArgs(at, source, result))
-		m.Dir = dir
-		if _, _, err := e.runner.Run(ctx, m, nil); err != nil {
-			return err
-		}
-		want, errSource := os.ReadFile(source)
-		got, errResult := os.ReadFile(result)
-		switch err := errors.Join(errSource, errResult); {
+		pictures, _, err := e.thumbnails(ctx, a, dir, func(source, result string) []string { return a.spotArgs(at, source, result) })
+		switch {
 		case err != nil:
-			return fmt.Errorf("check the pictures: %w", err)
-		case len(want) == 0: // the video pauses there
-		case check.ShowsOneOf(a.plan, got, want, burns):
+			return err
+		case len(pictures.Source) == 0: // the video pauses there
+		case check.ShowsOneOf(a.plan, pictures.Result, pictures.Source, burns):
 			votes++
 		default:
 			votes--

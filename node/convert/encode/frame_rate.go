@@ -16,8 +16,9 @@ import (
 //
 // An MP4 gets a constant rate if the input has one, but a clock too coarse for it. Video editors would take it for
 // variable. Joined Matroska would declare the mean rate of its first segment.
-func (e *Encoder) fixFrameRate(a attempt, size int64, joined bool) (err error) {
-	defer e.runner.FailOnPanic(&err)
+func (o outputEditor) fixFrameRate(joined bool) (err error) {
+	a := o.attempt
+	defer o.runner.FailOnPanic(&err)
 	v, rates := a.plan.Video, media.FrameRates(a.plan.Video.Out.FPS)
 	wrong := joined || v.Source.WrongRate
 	if a.plan.Format.Container == media.MOV {
@@ -28,7 +29,7 @@ func (e *Encoder) fixFrameRate(a attempt, size int64, joined bool) (err error) {
 	}
 	f, err := os.OpenFile(a.Output, os.O_RDWR, 0)
 	if err == nil {
-		err = errors.Join(mediafile.WriteFrameRate(f, size, a.plan.Format.Container, rates), f.Close())
+		err = errors.Join(mediafile.WriteFrameRate(f, o.report.Bytes, a.plan.Format.Container, rates), f.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("write the frame rate: %w", err)

@@ -11,12 +11,13 @@ import (
 // gaplessFilter returns the filters that remove the silence that a song's encoder added, each ending
 // with a comma. FFmpeg does that for a LAME header. It ignores the tag of iTunes in an MP3, and most
 // releases keep the padding at the end of an M4A.
-func (a attempt) gaplessFilter() (filter string) {
-	g := a.read.gapless
-	if skip := ffmpeg.Number(ffmpeg.Micro(g.Seconds(g.Delay - g.Skipped))); g.Delay > g.Skipped {
+func (c audioChain) gaplessFilter() (filter string) {
+	g := c.gapless
+	if g.Delay > g.Skipped {
+		skip := ffmpeg.Number(ffmpeg.Micro(g.Seconds(g.Delay - g.Skipped)))
 		filter = "atrim=start=" + skip + ",asetpts=PTS-round(" + skip + "/TB),"
 	}
-	if end := ffmpeg.Micro(g.Seconds(g.Samples) - a.plan.From); end > 0 && (filter != "" || a.Info.Container == media.MOV) {
+	if end := ffmpeg.Micro(g.Seconds(g.Samples) - c.plan.From); end > 0 && (filter != "" || c.input.Container == media.MOV) {
 		filter += "atrim=end=" + ffmpeg.Number(end) + ","
 	}
 	return filter
@@ -24,16 +25,16 @@ func (a attempt) gaplessFilter() (filter string) {
 
 // aviDelayFilter returns the filters that drop as many samples as the encoder puts before the first. AVI cannot mark
 // those, so the audio would be late by their time, and FFmpeg would delay the video by whole frames.
-func (a attempt) aviDelayFilter(sound media.Stream) string {
-	encoder, delays := encoderDelays[a.plan.Audio.Codec.Encoder]
-	if a.plan.Format.Container != media.AVI || !delays {
+func (c audioChain) aviDelayFilter() string {
+	encoder, delays := encoderDelays[c.plan.Audio.Codec.Encoder]
+	if c.plan.Format.Container != media.AVI || !delays {
 		return ""
 	}
 	const rounding, leastKept = 0.001, 0.01 // seconds; an empty track would be invalid
-	rate := min(max(a.plan.Audio.SampleRateOf(sound), encoder.minRate), encoder.maxRate)
+	rate := min(max(c.plan.Audio.SampleRateOf(c.sound), encoder.minRate), encoder.maxRate)
 	start := float64(encoder.samples)/float64(rate) + rounding
-	if a.Info.Container.IsMPEG() { // see skipFilter
-		start += a.plan.From
+	if c.input.Container.IsMPEG() { // see skipFilter
+		start += c.plan.From
 	}
 	return "apad=whole_dur=" + ffmpeg.Number(ffmpeg.Micro(start+leastKept)) + ",atrim=start=" + ffmpeg.Number(ffmpeg.Micro(start)) + ","
 }

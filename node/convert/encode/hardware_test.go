@@ -31,7 +31,7 @@ func TestHardwareThatDoesNotWorkIsDropped(t *testing.T) {
 	if ffmpeg.MayHaveHardware() {
 		t.Skip("this machine may have such hardware")
 	}
-	if names := r.ProbeHardware(t.Context()); slices.Contains(names, "h264_vaapi") || slices.Contains(r.Encoders(), "h264_vaapi") {
+	if names := r.Hardware().Probe(t.Context()); slices.Contains(names, "h264_vaapi") || slices.Contains(r.Encoders(), "h264_vaapi") {
 		t.Errorf("works: %v", names)
 	}
 	if err := r.CheckEncoders(spectest.To("mp4", spec.Options{Encoder: spec.Hardware}).Encoders()); !errors.Is(err, ffmpeg.ErrNoEncoder) {
@@ -78,7 +78,7 @@ func TestHardwareThatWorksIsUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if names, want := r.ProbeHardware(t.Context()), []string{"h264_nvenc"}; !slices.Equal(names, want) {
+	if names, want := r.Hardware().Probe(t.Context()), []string{"h264_nvenc"}; !slices.Equal(names, want) {
 		t.Fatalf("works: %v, want %q", names, want)
 	}
 	for format, o := range map[string]spec.Options{"mp4": {Encoder: spec.Hardware}, "mkv": {Encoder: spec.Hardware}} {
@@ -91,7 +91,7 @@ func TestHardwareThatWorksIsUsed(t *testing.T) {
 		ffmpeg.ErrNoEncoder) {
 		t.Errorf("got %v, want %v", err, ffmpeg.ErrNoEncoder)
 	}
-	need := plan.New(spectest.To("mp4", spec.Options{Encoder: spec.Hardware}), plantest.Film).NeedBits()
+	need := plan.New(spectest.To("mp4", spec.Options{Encoder: spec.Hardware}), plantest.Film).Needs().Bits()
 	if have := ffmpeg.EncoderBits(r.Encoders()); need == 0 || need&have != need {
 		t.Errorf("need %x, have %x", need, have)
 	}
@@ -109,7 +109,7 @@ case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; 
 	if err != nil {
 		t.Fatal(err)
 	}
-	if names := r.ProbeHardware(t.Context()); len(names) != 1 {
+	if names := r.Hardware().Probe(t.Context()); len(names) != 1 {
 		t.Fatalf("works: %v, want length 1", names)
 	}
 	p := Task{Params: ffmpeg.Params{Input: ffmpegtest.Film(t), Output: filepath.Join(t.TempDir(), "out"), Threads: 1},

@@ -58,18 +58,31 @@ func rewriteHeader(h media.Header, f *os.File, size int64, c media.Container) (i
 	return size, f.Truncate(size)
 }
 
+// An outputEditor corrects what FFmpeg has written: the header, the tags and the frame rate. It updates the report.
+type outputEditor struct {
+	runner  *ffmpeg.Runner
+	attempt attempt
+	report  *Report
+}
+
+func (e *Encoder) edit(a attempt, report *Report) outputEditor {
+	return outputEditor{runner: e.runner, attempt: a, report: report}
+}
+
 // completeHeader gives the output its [attempt.header], and adds notes about what it still lacks.
-func (e *Encoder) completeHeader(ctx context.Context, a attempt, report *Report) (err error) {
-	defer e.runner.FailOnPanic(&err)
+func (o outputEditor) completeHeader(ctx context.Context) (err error) {
+	a, report := o.attempt, o.report
+	defer o.runner.FailOnPanic(&err)
 	into := a.plan.Format.Container
 	if a.skipVideo {
 		into = nonVideoTarget(a).container
 	}
 	report.header = a.header()
-	if err := FixHeader(e.runner, report.header, a.Output, into, &report.Result); err != nil || a.sample {
+	if err := FixHeader(o.runner, report.header, a.Output, into, &report.Result); err != nil || a.sample {
 		return err
 	}
-	report.Notes = note.Add(report.Notes, slices.Concat(a.unreadNotes(), a.editionNotes(), a.objectNotes())...)
+	m := a.headerMaker()
+	report.Notes = note.Add(report.Notes, slices.Concat(m.unreadNotes(), m.editionNotes(), m.objectNotes())...)
 	if a.skipVideo || report.header.Tracks == nil {
 		return nil
 	}
@@ -83,12 +96,26 @@ func (e *Encoder) completeHeader(ctx context.Context, a attempt, report *Report)
 	return nil
 }
 
+// A headerMaker decides what the header of an output says, and what it lacks of that of the input.
+type headerMaker struct {
+	plan   plan.Plan
+	tracks plan.Tracks // of the output
+	input  media.Info
+	read   sourceData
+	retag  map[string]string // see [Task]
+}
+
+func (a attempt) headerMaker() headerMaker {
+	return headerMaker{plan: a.plan, tracks: a.tracks, input: a.Info, read: a.read, retag: a.Retag}
+}
+
 // header returns what the output should say about itself. That of [Encoder.Audio] includes the video track, for the assembly.
 func (a attempt) header() (h media.Header) {
 	if a.read.passedOn != nil {
 		h = *a.read.passedOn
 	} else if !a.sample && a.plan.Format.Kind == media.Video {
-		h = media.Header{Tracks: a.trackHeaders(), Matroska: a.matroskaHeader(), VideoStart: a.videoStart()}
+		m := a.headerMaker()
+		h = media.Header{Tracks: m.trackHeaders(), Matroska: m.matroskaHeader(), VideoStart: m.videoStart()}
 	}
 	if edition := a.read.edition; !edition.IsPlain() {
 		h.Chapters = new(len(edition.Chapters))
@@ -97,30 +124,30 @@ func (a attempt) header() (h media.Header) {
 	return h
 }
 
-func (a attempt) trackHeaders() (all []media.TrackHeader) {
-	if film := a.plan.Tracks.Film(); film != nil {
-		all = append(all, a.trackHeader(*film))
+func (m headerMaker) trackHeaders() (all []media.TrackHeader) {
+	if film := m.plan.Tracks.Film(); film != nil {
+		all = append(all, m.trackHeader(*film))
 	}
 
-	main := a.mainSound()
-	for i, sound := range a.tracks.Sounds() {
-		t := a.trackHeader(sound)
+	main := m.mainSound()
+	for i, sound := range m.tracks.Sounds() {
+		t := m.trackHeader(sound)
 		if i == main {
 			t.Flags |= media.DefaultTrack
 		}
-		if suffix := a.downmixSuffix(sound); t.Name != nil && *t.Name != "" {
-			t.Name = new(*t.Name + suffix)
+		if t.Name != nil && *t.Name != "" {
+			t.Name = new(*t.Name + downmixSuffix(m.plan.Audio, sound))
 		}
 		all = append(all, t)
 	}
 
-	return append(all, a.subtitleHeaders()...)
+	return append(all, m.subtitleHeaders()...)
 }
 
-func (a attempt) subtitleHeaders() (all []media.TrackHeader) {
-	for _, sub := range a.tracks.Subtitles() {
-		t := a.trackHeader(sub.Stream)
-		if sub.Default && (!t.Flags.Has(media.DisabledTrack) || a.plan.SubtitleTracks != nil) {
+func (m headerMaker) subtitleHeaders() (all []media.TrackHeader) {
+	for _, sub := range m.tracks.Subtitles() {
+		t := m.trackHeader(sub.Stream)
+		if sub.Default && (!t.Flags.Has(media.DisabledTrack) || m.plan.SubtitleTracks != nil) {
 			t.Flags = t.Flags&^media.DisabledTrack | media.DefaultTrack
 		}
 		if !sub.Forced {
@@ -128,8 +155,8 @@ func (a attempt) subtitleHeaders() (all []media.TrackHeader) {
 		}
 		all = append(all, t)
 	}
-	if a.plan.Format.Container == media.MOV {
-		a.showForced(all)
+	if m.plan.Format.Container == media.MOV {
+		m.showForced(all)
 	}
 	return all
 }
@@ -138,10 +165,10 @@ func (a attempt) subtitleHeaders() (all []media.TrackHeader) {
 //
 // Apple's players show marked subtitles with audio in their language, and do not list them. So subtitles that go with no
 // audio track get no mark. Other players show the enabled track: a forced one, unless there is a default one.
-func (a attempt) showForced(all []media.TrackHeader) {
-	sounds, main := a.tracks.Sounds(), a.mainSound()
+func (m headerMaker) showForced(all []media.TrackHeader) {
+	sounds, main := m.tracks.Sounds(), m.mainSound()
 	var ofMain, ofNone []int
-	for i, sub := range a.tracks.Subtitles() {
+	for i, sub := range m.tracks.Subtitles() {
 		if !sub.Forced || all[i].Flags.Has(media.DisabledTrack) {
 			continue
 		}
@@ -163,29 +190,29 @@ func (a attempt) showForced(all []media.TrackHeader) {
 }
 
 // mainSound returns the position of the audio track that plays at first. It is not one that the input disables, if there is another.
-func (a attempt) mainSound() int {
-	heard, _ := a.plan.MainAudio()
-	sounds := a.tracks.Sounds()
-	enabled := func(s media.Stream) bool { return !a.trackHeader(s).Flags.Has(media.DisabledTrack) }
+func (m headerMaker) mainSound() int {
+	heard, _ := m.plan.MainAudio()
+	sounds := m.tracks.Sounds()
+	enabled := func(s media.Stream) bool { return !m.trackHeader(s).Flags.Has(media.DisabledTrack) }
 
 	main := max(0, slices.IndexFunc(sounds, func(s media.Stream) bool { return s.Index == heard.Index && s.Variant == heard.Variant }))
 	other := slices.IndexFunc(sounds, func(s media.Stream) bool { return enabled(s) && !s.IsExtra() })
-	if other >= 0 && !enabled(sounds[main]) && a.plan.AudioLanguages == "" {
+	if other >= 0 && !enabled(sounds[main]) && m.plan.AudioLanguages == "" {
 		return other
 	}
 	return main
 }
 
 // trackHeader returns what a track keeps of its source, but for the default flag.
-func (a attempt) trackHeader(s media.Stream) media.TrackHeader {
-	t, _ := a.read.header.TrackOf(a.Info, s)
+func (m headerMaker) trackHeader(s media.Stream) media.TrackHeader {
+	t, _ := m.read.header.TrackOf(m.input, s)
 	t.Type, t.Flags = s.Type, t.Flags&^media.DefaultTrack
 	t.Language = fullLanguage(cmp.Or(t.Language, s.FullLanguage, s.Language), s.Language)
-	t.Code = a.plan.Format.LanguageCode(s.Language)
+	t.Code = m.plan.Format.LanguageCode(s.Language)
 	if s.Variant != 0 { // the user wants to hear it
 		t.Flags &^= media.DisabledTrack
 	}
-	if a.plan.Format.Container != media.Matroska {
+	if m.plan.Format.Container != media.Matroska {
 		t.Name, t.Tags = nil, nil
 	}
 	return t
@@ -213,31 +240,31 @@ func fullLanguage(full, short string) string {
 }
 
 // matroskaHeader returns the chapters and tags that go from Matroska into Matroska, or nil.
-func (a attempt) matroskaHeader() *media.MatroskaHeader {
-	if a.read.header.Matroska == nil || a.plan.Format.Container != media.Matroska {
+func (m headerMaker) matroskaHeader() *media.MatroskaHeader {
+	if m.read.header.Matroska == nil || m.plan.Format.Container != media.Matroska {
 		return nil
 	}
-	m := *a.read.header.Matroska
-	m.Shift, m.End, m.Trimmed = -a.Info.StartTime()-a.plan.From, a.plan.RecordingEnd(), a.plan.IsTrimmed()
-	if a.plan.To != 0 {
-		m.End = a.plan.To - a.plan.From
+	kept := *m.read.header.Matroska
+	kept.Shift, kept.End, kept.Trimmed = -m.input.StartTime()-m.plan.From, m.plan.RecordingEnd(), m.plan.IsTrimmed()
+	if m.plan.To != 0 {
+		kept.End = m.plan.To - m.plan.From
 	}
 
-	m.Edits = a.tagEdits()
-	if slices.ContainsFunc(matroska.SeriesTags, m.IsEdited) || m.IsEdited("track") { // Matroska calls that PART_NUMBER too
-		m.Tags = nil
+	kept.Edits = m.tagEdits()
+	if slices.ContainsFunc(matroska.SeriesTags, kept.IsEdited) || kept.IsEdited("track") { // Matroska calls that PART_NUMBER too
+		kept.Tags = nil
 	}
-	return &m
+	return &kept
 }
 
 // tagEdits returns [media.MatroskaHeader].Edits.
-func (a attempt) tagEdits() map[string]string {
+func (m headerMaker) tagEdits() map[string]string {
 	edits := map[string]string{}
-	for _, name := range slices.Sorted(maps.Keys(a.Retag)) {
+	for _, name := range slices.Sorted(maps.Keys(m.retag)) {
 		canonical := tagmap.Canonical(name)
-		edits[canonical] = cmp.Or(a.Retag[name], edits[canonical]) // an empty one may be another name of the same tag
+		edits[canonical] = cmp.Or(m.retag[name], edits[canonical]) // an empty one may be another name of the same tag
 	}
-	if a.withoutGains() != nil {
+	if withoutGains(m.plan.Audio, m.tracks) != nil {
 		for _, name := range plan.GainTags {
 			edits[tagmap.Canonical(name)] = ""
 		}
@@ -246,39 +273,39 @@ func (a attempt) tagEdits() map[string]string {
 }
 
 // videoStart returns [media.Header].VideoStart. It is unknown if the first frame is not that of the input.
-func (a attempt) videoStart() *float64 {
-	film := a.plan.Tracks.Film()
-	if film == nil || a.plan.From != 0 || a.plan.Video.FPS != 0 {
+func (m headerMaker) videoStart() *float64 {
+	film := m.plan.Tracks.Film()
+	if film == nil || m.plan.From != 0 || m.plan.Video.FPS != 0 {
 		return nil
 	}
-	return new(film.Start - a.Info.StartTime())
+	return new(film.Start - m.input.StartTime())
 }
 
 // unreadNotes says which parts of a Matroska file were left to FFmpeg, because they are damaged or too large.
-func (a attempt) unreadNotes() (notes []note.Note) {
-	m := a.read.header.Matroska
-	if m == nil {
+func (m headerMaker) unreadNotes() (notes []note.Note) {
+	source := m.read.header.Matroska
+	if source == nil {
 		return nil
 	}
-	if m.ChaptersUnread && a.plan.Format.Caps.Chapters {
+	if source.ChaptersUnread && m.plan.Format.Caps.Chapters {
 		notes = append(notes, note.ChaptersSimplified.With())
 	}
-	if m.Tags == nil && a.plan.Format.Container == media.Matroska {
+	if source.Tags == nil && m.plan.Format.Container == media.Matroska {
 		notes = append(notes, note.TagsSimplified.With())
 	}
 	return notes
 }
 
 // editionNotes says what the output lacks of the chapters of a Matroska file.
-func (a attempt) editionNotes() (notes []note.Note) {
-	if a.matroskaHeader() != nil {
+func (m headerMaker) editionNotes() (notes []note.Note) {
+	if m.matroskaHeader() != nil {
 		return nil
 	}
-	edition := a.read.edition
-	if edition.Others > 0 && a.plan.KeepsChapters() {
+	edition := m.read.edition
+	if edition.Others > 0 && m.plan.KeepsChapters() {
 		notes = append(notes, note.EditionsMissing.With(strconv.Itoa(edition.Others)))
 	}
-	if edition.Unlisted && a.plan.KeepsChapters() {
+	if edition.Unlisted && m.plan.KeepsChapters() {
 		notes = append(notes, note.HiddenChaptersMissing.With())
 	}
 	if edition.Reordered {
@@ -288,11 +315,11 @@ func (a attempt) editionNotes() (notes []note.Note) {
 }
 
 // objectNotes names the audio tracks that lose their objects. No encoder keeps them, not even that of their own codec.
-func (a attempt) objectNotes() (notes []note.Note) {
-	sounds := a.tracks.Sounds()
+func (m headerMaker) objectNotes() (notes []note.Note) {
+	sounds := m.tracks.Sounds()
 	for i, sound := range sounds {
-		source, _ := a.read.header.TrackOf(a.Info, sound)
-		if (source.Atmos || plan.HasObjects(sound)) && !a.tracks.Copies(sound) {
+		source, _ := m.read.header.TrackOf(m.input, sound)
+		if (source.Atmos || plan.HasObjects(sound)) && !m.tracks.Copies(sound) {
 			notes = append(notes, note.ObjectsMissing.With(note.Track("audio", i, len(sounds))))
 		}
 	}

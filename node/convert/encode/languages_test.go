@@ -25,7 +25,7 @@ func TestLanguagesSelectTracksWholeAndInSegments(t *testing.T) {
 		outputs := []string{copied}
 		if want != "" {
 			outputs = append(outputs, bothWays(t, r, in, spectest.To("mkv", o))...)
-		} else if why := plan.New(spectest.To("mkv", o), ffmpegtest.Probe(t, r, in)).WhyUnsplit(1e9, nil); !strings.Contains(why, "attached files") {
+		} else if why := plan.New(spectest.To("mkv", o), ffmpegtest.Probe(t, r, in)).Splitter(1e9, nil).WhyUnsplit(); !strings.Contains(why, "attached files") {
 			t.Errorf("got %q, want one piece because only attachments are left", why)
 		}
 		for _, out := range outputs {

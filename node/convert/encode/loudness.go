@@ -48,15 +48,19 @@ func (l loudness) filter(target float64, sampleRate int) string {
 // summary matches the final report of ebur128.
 var summary = regexp.MustCompile(`(?s)I: +(\S+) LUFS.*?Peak: +(\S+) dBFS`)
 
-// parseLoudness parses a track's measurement from ffmpeg's stderr. It reports false if there is
-// none or the track is silent. Only the last match counts, because earlier output contains text
-// from the file.
-func parseLoudness(stderr string, sound media.Stream) (loudness, bool) {
-	begin := strings.LastIndex(stderr, "["+loudnessMeterName(sound)+" ")
+// lastReport matches the last message of a filter. Only that counts, because earlier output contains text from the file.
+func lastReport(stderr, filter string, pattern *regexp.Regexp) []string {
+	begin := strings.LastIndex(stderr, "["+filter+" ")
 	if begin < 0 {
-		return loudness{}, false
+		return nil
 	}
-	m := summary.FindStringSubmatch(stderr[begin:])
+	return pattern.FindStringSubmatch(stderr[begin:])
+}
+
+// parseLoudness parses a track's measurement from ffmpeg's stderr. It reports false if there is
+// none or the track is silent.
+func parseLoudness(stderr string, sound media.Stream) (loudness, bool) {
+	m := lastReport(stderr, loudnessMeterName(sound), summary)
 	if m == nil {
 		return loudness{}, false
 	}

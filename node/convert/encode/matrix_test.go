@@ -149,7 +149,7 @@ func (m *matrix) cell(t *testing.T, in *source, f spec.Format) (ways, why string
 		o.Preset = "superfast"
 	}
 	p := Task{Params: ffmpeg.Params{Input: in.path, Info: in.info, Threads: 1}, Request: spectest.To(f.Name, o)}
-	cuts, err := plan.New(spectest.To(f.Name, o), in.info).Split(in.index, rate(in, f), nil)
+	cuts, err := plan.New(spectest.To(f.Name, o), in.info).Splitter(rate(in, f), nil).Split(in.index)
 	if err != nil {
 		m.refused(t, p, err)
 		return "refused", ""

@@ -53,7 +53,7 @@ func nonVideoArgs(a attempt) []string {
 	args = append(args, coverArgs(a)...)
 	args = append(args, attachCameraArgs(a)...)
 	args = append(args, tagArgs(a)...)
-	args = append(args, a.withoutGains()...)
+	args = append(args, withoutGains(a.plan.Audio, a.tracks)...)
 	args = append(args, trackNameArgs(a)...)
 	if a.tracks.Cover() != nil && a.coverMode() == asComment {
 		args = append(args, "-map_metadata", a.coverInputNumber())

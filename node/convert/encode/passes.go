@@ -84,7 +84,7 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 			return err
 		}
 	}
-	if err := p.encoder.checkFonts(ctx, a, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}, &p.report); err != nil {
+	if err := p.encoder.check(a, &p.report).fonts(ctx, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}); err != nil {
 		return err
 	}
 	if a.plan.SizeMB == 0 || a.sample {
@@ -95,7 +95,7 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 
 // fitSize encodes again until the output has the requested size.
 func (p *passes) fitSize(ctx context.Context, a attempt, begin float64) error {
-	if more, ok := a.plan.Larger(p.report.Bytes); ok {
+	if more, ok := a.plan.Size().Larger(p.report.Bytes); ok {
 		a.plan = more
 		if err := p.encode(ctx, a, begin); err != nil {
 			return err
@@ -105,7 +105,7 @@ func (p *passes) fitSize(ctx context.Context, a attempt, begin float64) error {
 		if p.report.Bytes <= a.plan.SizeLimit() {
 			return nil
 		}
-		less, ok := a.plan.Smaller(p.report.Bytes)
+		less, ok := a.plan.Size().Smaller(p.report.Bytes)
 		if !ok {
 			break
 		}
@@ -135,7 +135,7 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 		p.report.Bytes, err = ffmpeg.OutputSize(m, p.report.Result)
 	}
 	if err == nil {
-		err = p.encoder.completeHeader(ctx, a, &p.report)
+		err = p.encoder.edit(a, &p.report).completeHeader(ctx)
 	}
 	return err
 }

@@ -299,7 +299,7 @@ func TestCeilingHoldsAcrossTheJoins(t *testing.T) {
 			in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=42,noise=c0s=30:c0f=t -preset ultrafast -crf 15 -g 24")...)
 			p := requested(t, in, "mp4", `{"video_codec":"`+codec+`","crf":15,"preset":"superfast","max_bitrate":"200k"}`)
 			planned, x := plan.New(p.Request, p.Info), ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container)
-			cuts, err := planned.Split(x, 100e9/float64(planned.Units()), slices.Repeat([]int{1}, 16))
+			cuts, err := planned.Splitter(100e9/float64(planned.Units()), slices.Repeat([]int{1}, 16)).Split(x)
 			if err != nil || len(cuts.Segments) < 4 {
 				t.Fatalf("got %+v, %v, want many segments", cuts, err)
 			}

@@ -83,16 +83,16 @@ func record(r recording, s spec.Request, in plantest.Input) error {
 	for _, n := range planned.Notes() {
 		r.values("note", n.Text)
 	}
-	r.values("needs", planned.NeedBits(), planned.LeastNeeds(), planned.ScalesBitrate(),
+	r.values("needs", planned.Needs().Bits(), planned.Needs().Least, planned.ScalesBitrate(),
 		planned.Format.Kind == media.Video && !planned.MustCopyAudio() && len(planned.Tracks.Sounds()) > 0)
 	r.values("cost", s.CostClass(), float32(planned.Cost(0)), planned.Units(), planned.TaskMemory(),
-		planned.Memory(32), planned.MinBytes(), planned.GuessBytes())
+		planned.Memory(32), planned.Size().Min(), planned.Size().Guess())
 	var rounds []plan.Measurement
 	if planned.EncodesVideo() {
 		rounds = []plan.Measurement{{CRF: 24, SSIM: 0.96, Bytes: 900_000, Frames: 108, Seconds: 9}}
-		r.values("colours and bars", planned.Video.CorrectsColors(), planned.BarSamples())
+		r.values("colours and bars", planned.Video.CorrectsColors(), planned.Survey().BarSamples())
 	}
-	e := planned.Estimate(rounds, plan.Measurement{Bytes: 1_000_000, Seconds: 1}, 4)
+	e := planned.Sampler().Estimate(rounds, plan.Measurement{Bytes: 1_000_000, Seconds: 1}, 4)
 	r.values("estimate", e.CRF, e.SSIM, e.Bytes/1000, float32(e.Seconds))
 	p := Task{Params: ffmpeg.Params{Input: "/in", Output: "/out", Info: info, Threads: 4}, Request: s}
 	whole := newAttempt(p)
@@ -107,14 +107,14 @@ func record(r recording, s spec.Request, in plantest.Input) error {
 		encoding = s.AtCRF(planned.FirstPass().CRF())
 	}
 	split := planned.With(encoding)
-	cuts, err := split.Split(x, 0, []int{2, 2})
+	cuts, err := split.Splitter(0, []int{2, 2}).Split(x)
 	if err != nil || cuts.Whole != "" {
 		r.values("in one piece", cuts.Whole)
 		return err
 	}
 	part := cuts.Segments[1]
 	r.values("segments", len(cuts.Segments), part.From, part.To, float32(cuts.RestCost), float32(cuts.JoinCost),
-		split.SegmentSpans(x, part), plan.Revised(encoding, info, plan.Findings{LongLeadIn: true}).SegmentSpans(x, part), split.Video.SegmentUnits(part))
+		split.Timeline(x).SegmentSpans(part), plan.Revised(encoding, info, plan.Findings{LongLeadIn: true}).Timeline(x).SegmentSpans(part), split.Video.SegmentUnits(part))
 	join, err := joinArgs(joining(p), x, Join{Segments: cuts.Segments, Rest: "/rest"}, "/list")
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ func (e *Encoder) SampleAudio(ctx context.Context, t Task, progress func(ffmpeg.
 		return Report{}, err
 	}
 	a.skipVideo, a.tracks = a.tracks.Film() != nil, a.tracks.Kept("audio")
-	return e.encodeSample(ctx, a, a.plan.AudioSample(), progress)
+	return e.encodeSample(ctx, a, a.plan.Sampler().AudioSample(), progress)
 }
 
 // encodeSample writes a time range of some streams, without checking the result.

@@ -17,7 +17,7 @@ import (
 )
 
 // FindScanType returns the request with the scan type that samples of the video show, and notes on what else they show. Unless x is
-// zero, the input may be a sparse file with only the bytes of [plan.Plan.ScanSpans]. The output is a temporary file. Errors are as
+// zero, the input may be a sparse file with only the bytes of [plan.Survey.ScanSpans]. The output is a temporary file. Errors are as
 // for [Encoder.Convert].
 func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec.Request, []note.Note, error) {
 	t.Threads = 1
@@ -27,7 +27,7 @@ func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec
 	}
 	var scans []plan.Scan
 	var shapes []float64
-	for _, at := range a.plan.ScanSamples(x) {
+	for _, at := range a.plan.Survey().ScanSamples(x) {
 		seen, err := e.scanSample(ctx, a, x, at)
 		if told, ok := errors.AsType[*ffmpeg.Error](err); err != nil && (!ok || !causedByCutting[told.Kind] && told.Kind != ffmpeg.NoDecoder) {
 			return t.Request, nil, err
@@ -38,7 +38,7 @@ func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec
 		}
 		scans, shapes = append(scans, seen.scan), append(shapes, seen.shape)
 	}
-	return a.plan.WithScans(scans), a.plan.ShapeNotes(shapes), nil
+	return a.plan.Survey().WithScans(scans), a.plan.Survey().ShapeNotes(shapes), nil
 }
 
 // A scannedSample is what the frames of a sample show.

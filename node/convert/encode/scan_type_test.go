@@ -123,7 +123,7 @@ func scanned(t *testing.T, in, format string, o spec.Options) Task {
 	o.Preset = "ultrafast"
 	p := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "out."+format), Info: ffmpegtest.Probe(t, r, in), Threads: 1},
 		Request: spectest.To(format, o)}
-	if !plan.New(p.Request, p.Info).NeedsScanType() {
+	if !plan.New(p.Request, p.Info).Survey().NeedsScanType() {
 		t.Fatalf("%+v is not sampled", p.Info.Main())
 	}
 	found, notes, err := New(r).FindScanType(t.Context(), p, ffmpegtest.Index(t, r, in, p.Info).ForSegments(p.Info.Container))
@@ -195,7 +195,7 @@ func checkNumbers(t *testing.T, p Task, step, nodes int) {
 		}
 	}
 	x := ffmpegtest.Index(t, r, p.Input, p.Info).ForSegments(p.Info.Container)
-	cuts, err := planned.Split(x, 100e9/float64(planned.Units()), slices.Repeat([]int{1}, 1+nodes))
+	cuts, err := planned.Splitter(100e9/float64(planned.Units()), slices.Repeat([]int{1}, 1+nodes)).Split(x)
 	if err != nil || len(cuts.Segments) < 2 {
 		t.Fatalf("got %+v, %v, want segments", cuts, err)
 	}

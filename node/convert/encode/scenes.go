@@ -37,12 +37,13 @@ func (e *Encoder) encodeScenes(ctx context.Context, a attempt, x media.Index, s 
 		return Report{}, fmt.Errorf("working folder: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	w := sceneWork{encoder: e, whole: a, index: x, search: a.plan.NewSceneSearch(), progress: (&risingProgress{to: progress}).report}
+	w := sceneWork{encoder: e, whole: a, index: x, search: plan.NewSceneSearch(a.plan), progress: (&risingProgress{to: progress}).report}
 	changes, err := w.findChanges(ctx, s)
 	if err != nil {
 		return w.report, err
 	}
-	j := Join{Segments: a.plan.Scenes(x, s, changes)}
+	timeline := a.plan.Timeline(x)
+	j := Join{Segments: timeline.Scenes(s, changes)}
 	var all []plan.Measurement
 	for i, scene := range j.Segments {
 		j.Parts = append(j.Parts, filepath.Join(dir, strconv.Itoa(i)))
@@ -51,9 +52,9 @@ func (e *Encoder) encodeScenes(ctx context.Context, a attempt, x media.Index, s 
 			return w.report, err
 		}
 		all, w.report.Scenes = append(all, made), append(w.report.Scenes,
-			plan.Scene{Start: a.plan.SceneStart(x, scene), Frames: made.Frames, CRF: made.CRF, Bytes: made.Bytes, Score: made.ScoreIn(a.plan.Video.Metric)})
+			plan.Scene{Start: timeline.SecondAt(scene.From), Frames: made.Frames, CRF: made.CRF, Bytes: made.Bytes, Score: made.ScoreIn(a.plan.Video.Metric)})
 	}
-	sum := a.plan.Video.Total(all)
+	sum := a.plan.Video.Quality().Total(all)
 	w.report.Frames, w.report.SSIM, w.report.Score = sum.Frames, sum.SSIM, sum.Score
 	err = w.join(ctx, j, filepath.Join(dir, "list"))
 	return w.report, err
@@ -123,7 +124,7 @@ func (w *sceneWork) encodeScene(ctx context.Context, scene media.Segment, path s
 		}
 		a, frames, finishes := w.whole, scene, share
 		if a.Request, a.Output = request, path+".try"; !final {
-			frames, finishes = a.plan.ProbedPart(w.index, scene), 0
+			frames, finishes = a.plan.Timeline(w.index).ProbedPart(scene), 0
 		}
 		made, err := w.encoder.encodePart(ctx, a.planned(), w.index, frames, w.watch(finishes))
 		w.spent(made.Result)

@@ -56,7 +56,7 @@ func TestScenesEachReachTheTarget(t *testing.T) {
 			r := ffmpegtest.Runner(t)
 			p := requested(t, threeScenes(t, row.in), row.format, `{"per_scene":true,`+row.options+`}`)
 			planned, v := plan.New(p.Request, p.Info), p.Request.Video
-			first, _ := planned.NextCRF(nil)
+			first, _ := planned.Sampler().NextCRF(nil)
 			p.Request = p.Request.AtCRF(first)
 			x, dir := ffmpegtest.Index(t, r, p.Input, p.Info).ForSegments(p.Info.Container), t.TempDir()
 			j := Join{Segments: []media.Segment{{To: len(x.Pictures)}}, Parts: []string{filepath.Join(dir, "part")}, Rest: filepath.Join(dir, "rest")}

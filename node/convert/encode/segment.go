@@ -18,7 +18,7 @@ import (
 
 // Segment encodes one video segment into the output, without audio and by default on one thread, with the same
 // settings as [Encoder.Convert]. The input may be a sparse file with only the bytes that
-// [plan.Plan.SegmentSpans] lists. Progress, blocking and errors are as for Convert. It also returns
+// [plan.Timeline.SegmentSpans] lists. Progress, blocking and errors are as for Convert. It also returns
 // [ffmpeg.ErrStarved] if ffmpeg logged errors or frames are missing. A retry with a long lead-in
 // may then succeed. It returns [ffmpeg.ErrWrongPictures] if the result does not look like the input.
 func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (Report, error) {
@@ -47,7 +47,7 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		err = e.checkLook(ctx, a, x, s, &report)
 	}
 	if err == nil && !a.Trial && !a.Foreign && report.Complained {
-		err = e.findSegmentDamage(ctx, a, x, s, &report)
+		err = e.check(a, &report).findSegmentDamage(ctx, x, s)
 	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
@@ -109,11 +109,12 @@ func (e *Encoder) checkLook(ctx context.Context, a attempt, x media.Index, s med
 		}
 		defer os.RemoveAll(dir)
 	}
-	if err := e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: report.made}, dir, report); err != nil {
+	pictures := pictureCheck{encoder: e, attempt: a, index: x, part: s, made: report.made}
+	if err := pictures.run(ctx, dir, report); err != nil {
 		return err
 	}
 	shown := media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}
-	return e.checkFonts(ctx, a, dir, shown, report)
+	return e.check(a, report).fonts(ctx, dir, shown)
 }
 
 // causedByCutting lists the kinds of failure that cutting can cause, through holes in a segment's input or
@@ -138,10 +139,14 @@ func (e *Encoder) checkTimes(ctx context.Context, a attempt, x media.Index, s me
 		return film, err
 	}
 	film = part.Film()
-	if a.plan.Windowed(x) {
-		return film, checkWindow(a, x, s, film)
+	if !a.plan.Windowed(x) {
+		return film, check.Frames(x, s, film)
 	}
-	return film, check.Frames(x, s, film)
+	t := a.plan.Timeline(x)
+	if why := check.WindowFlaw(a.plan, t, s, check.Place(t, s, film)); why != "" {
+		return film, &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "A segment " + why + "."}
+	}
+	return film, nil
 }
 
 // A partFormat is the container of an encoded segment. It must keep exact timestamps, unlike
@@ -173,7 +178,7 @@ func cutOf(a attempt, x media.Index, s media.Segment) segmentCut {
 	}
 	return segmentCut{
 		zero:   x.Micros(s.From),
-		input:  SegmentSeekArgs(x, s.From, a.plan.Decoded(x, s).From),
+		input:  SegmentSeekArgs(x, s.From, a.plan.Timeline(x).Decoded(s).From),
 		retime: a.indexTicksFilter(x) + uniqueTimesFilter(x, s),
 		trim:   rangeFilter(x, s),
 		output: []string{ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, x.TimeBase.String(), "-threads",
@@ -222,7 +227,7 @@ func (a attempt) partOutputArgs(x media.Index) []string {
 // indexTicksFilter returns the filter that gives frames the time base of the index, if they may have another.
 // The deinterlacer counts in half ticks, and versions of FFmpeg differ in those of DV.
 func (a attempt) indexTicksFilter(x media.Index) string {
-	if !a.plan.Video.Deinterlaces() && a.Info.Container != media.DV {
+	if !a.plan.Video.Fields().Deinterlaces() && a.Info.Container != media.DV {
 		return ""
 	}
 	return "settb=" + x.TimeBase.String() + ","

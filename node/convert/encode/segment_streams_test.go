@@ -67,7 +67,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if why := plan.New(spectest.To(format, o), info).WhyUnsplit(1e9, nil); why != "" {
+			if why := plan.New(spectest.To(format, o), info).Splitter(1e9, nil).WhyUnsplit(); why != "" {
 				t.Fatalf("got %q, want none", why)
 			}
 			p := Task{Params: ffmpeg.Params{Input: in, Info: info, Threads: 1}, Request: spectest.To(format, o)}

@@ -53,7 +53,7 @@ func (a attempt) windowInputArgs(x media.Index, zero int64, s media.Segment) []s
 	if a.Info.Container.IsMPEG() { // the input is an extract
 		return []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - mpeg.ExtractStart - zero)}
 	}
-	return seekArgsFrom(x, zero, a.plan.Decoded(x, s).From)
+	return seekArgsFrom(x, zero, a.plan.Timeline(x).Decoded(s).From)
 }
 
 // Files beside the output of a segment.
@@ -73,7 +73,7 @@ func (a attempt) withExtract(ctx context.Context, x media.Index, s media.Segment
 	defer in.Close()
 	out, err := os.Create(a.extractFile())
 	if err == nil {
-		err = errors.Join(mpeg.Extract(x, out, in, a.Info, a.plan.Decoded(x, s)), out.Close())
+		err = errors.Join(mpeg.Extract(x, out, in, a.Info, a.plan.Timeline(x).Decoded(s)), out.Close())
 	}
 	if errors.Is(err, syscall.ENOSPC) {
 		return a, &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for a part of the recording."}
@@ -92,7 +92,7 @@ func (a attempt) withExtract(ctx context.Context, x media.Index, s media.Segment
 // loose index cannot tell otherwise whether the first frames are missing. It returns nil if no such
 // proof is needed.
 func leadInArgs(a attempt, x media.Index, s media.Segment) []string {
-	if key, _ := x.KeyAt(a.plan.Decoded(x, s).From); !x.Loose || key.Picture == 0 {
+	if key, _ := x.KeyAt(a.plan.Timeline(x).Decoded(s).From); !x.Loose || key.Picture == 0 {
 		return nil
 	}
 	filter := ffmpeg.PlainColorFilter(a.Info.Main()) + a.indexTicksFilter(x) +
@@ -114,15 +114,6 @@ func checkLeadIn(a attempt, x media.Index, s media.Segment) error {
 		if !strings.Contains(string(listed), "\n0,") {
 			return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The video cannot be decoded from one of its keyframes."}
 		}
-	}
-	return nil
-}
-
-// checkWindow is [Encoder.checkTimes] for a window of time.
-func checkWindow(a attempt, x media.Index, s media.Segment, film ffmpeg.StreamTiming) error {
-	t := a.plan.Timeline(x)
-	if why := check.WindowFlaw(a.plan, t, s, check.Place(t, s, film)); why != "" {
-		return &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "A segment " + why + "."}
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func checkSplitEqualsWhole(t *testing.T, in, format string, o spec.Options) {
 		t.Fatalf("got an index that cannot be stored: %v", err)
 	}
 	x = x.ForSegments(p.Info.Container)
-	cuts, err := plan.New(p.Request, p.Info).Split(x, 100e9/float64(plan.New(p.Request, p.Info).Units()), []int{1, 1})
+	cuts, err := plan.New(p.Request, p.Info).Splitter(100e9/float64(plan.New(p.Request, p.Info).Units()), []int{1, 1}).Split(x)
 	if err != nil || len(cuts.Segments) < 2 {
 		t.Fatalf("got %+v, %v, want segments", cuts, err)
 	}

@@ -90,7 +90,7 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 		a.times = in.Times
 		a = a.planned()
 	}
-	sounds := a.plan.PiecedSounds(a.tracks)
+	sounds := a.plan.Audio.PiecedSounds(a.tracks)
 	at := slices.IndexFunc(sounds, func(sound media.Stream) bool { return sound.Index == piece.Track })
 	if at < 0 {
 		return ffmpeg.Result{}, errNoPiece

@@ -120,7 +120,7 @@ type joinedSound struct {
 // joinSounds joins the pieces of each track that has all of them. The caller removes the files.
 func (e *Encoder) joinSounds(ctx context.Context, a attempt) map[int]joinedSound {
 	joined := map[int]joinedSound{}
-	for _, sound := range a.plan.PiecedSounds(a.tracks) {
+	for _, sound := range a.plan.Audio.PiecedSounds(a.tracks) {
 		pieces := slices.DeleteFunc(slices.Clone(a.Sounds), func(s SoundFile) bool { return s.Track != sound.Index })
 		if len(pieces) == 0 || !a.skipVideo || !a.plan.AllowsSoundPieces() {
 			continue

@@ -60,8 +60,8 @@ func withExtract(t *testing.T, task Task) Task {
 	if err := matroska.WriteExtract(&extract, bytes.NewReader(file), int64(len(file))); err != nil {
 		t.Fatal(err)
 	}
-	if p := plan.New(task.Request, task.Info); !p.ReadsExtract() || p.ExtractBytes() < int64(extract.Len()) {
-		t.Fatalf("got %t and %d bytes, want a plan that reads an extract of %d", p.ReadsExtract(), p.ExtractBytes(), extract.Len())
+	if p := plan.New(task.Request, task.Info); !p.ReadsExtract() || p.Size().Extract() < int64(extract.Len()) {
+		t.Fatalf("got %t and %d bytes, want a plan that reads an extract of %d", p.ReadsExtract(), p.Size().Extract(), extract.Len())
 	}
 	task.Input = mediatest.Write(t, "extract", extract.Bytes())
 	return task

@@ -112,7 +112,7 @@ func TestSegmentOfARemuxHasTheBytesThatFFmpegProbes(t *testing.T) {
 	}
 	p := Task{Params: ffmpeg.Params{Output: in + ".part", Info: ffmpegtest.Probe(t, r, in)}, Request: spectest.To("mp4", spec.Options{Preset: "ultrafast"})}
 	x, s := ffmpegtest.Index(t, r, in, p.Info), media.Segment{From: 504, To: 528}
-	spans := plan.New(p.Request, p.Info).SegmentSpans(x, s)
+	spans := plan.New(p.Request, p.Info).Timeline(x).SegmentSpans(s)
 	p.Input = holed(t, in, spans)
 	if _, err := New(r).Segment(t.Context(), p, x, s, nil); err != nil || length(spans) > x.Size*4/5 {
 		t.Errorf("got %v%s with %v of %d bytes, want a segment from a part of them", err, ffmpegtest.Details(err), spans, x.Size)

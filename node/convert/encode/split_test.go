@@ -137,7 +137,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 				if hasPreset(c.Options) {
 					o.Preset = "superfast"
 				}
-				if why := plan.New(spectest.To(f.Name, o), info).WhyUnsplit(1e9, nil); (why != "") != (c.Name == spec.FFV1.Name) {
+				if why := plan.New(spectest.To(f.Name, o), info).Splitter(1e9, nil).WhyUnsplit(); (why != "") != (c.Name == spec.FFV1.Name) {
 					t.Errorf("whole: %q", why)
 				}
 				if c.Name == spec.FFV1.Name {

@@ -16,7 +16,7 @@ import (
 )
 
 // Original returns a still as it enters the encoder, but without crop, scaling, noise reduction and subtitles. It is at most
-// widest pixels wide, unless that is 0. If the still has frames, the input needs only their [plan.Plan.SegmentSpans].
+// widest pixels wide, unless that is 0. If the still has frames, the input needs only their [plan.Timeline.SegmentSpans].
 func (e *Encoder) Original(ctx context.Context, t Task, x media.Index, at plan.Still, widest int) (*image.RGBA, error) {
 	a, done, err := e.beginStill(ctx, t, x, at)
 	defer done()

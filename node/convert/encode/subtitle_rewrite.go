@@ -46,10 +46,11 @@ func (a attempt) subtitleDir() string { return a.Output + ".subtitles" }
 // It drops closed captions that have no text. The notes say if positions, colours or subtitles at a cut are lost.
 func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Description) (attempt, []note.Note, error) {
 	a.subtitleFiles = map[int]string{}
+	shown := a.cueRange()
 	source := subtitles.Source{Dir: a.subtitleDir(), Input: append(a.GuardArgs(), "-i", a.Source()), Info: a.Info, Names: a.Inputs(), Urgency: a.Urgency,
 		Paths: a.Paths(), Texts: a.Texts}
 	for _, sub := range a.tracks.Subtitles() {
-		if mayNeedRewrite(sub, in) || a.mayOverrun(sub, in) {
+		if mayNeedRewrite(sub, in) || shown.mayOverrun(sub, in) {
 			source.Tracks = append(source.Tracks, sub.Stream)
 		}
 	}
@@ -70,7 +71,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 	}
 	kept, moved, faded := a.tracks.Without("subtitle"), false, false
 	for _, sub := range withCaptionChannels(a.tracks.Subtitles(), tracks) {
-		if slices.ContainsFunc(subtitles.CuesOf(tracks[sub.Index]), a.cueCrossesCut) {
+		if slices.ContainsFunc(subtitles.CuesOf(tracks[sub.Index]), shown.cueCrossesCut) {
 			notes = note.Add(notes, note.CuesOutsideRange.With())
 		}
 		if copiesFile(sub) {
@@ -81,7 +82,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 			}
 			continue
 		}
-		selected := slices.DeleteFunc(slices.Clone(tracks[sub.Index]), a.isOutsideRange)
+		selected := slices.DeleteFunc(slices.Clone(tracks[sub.Index]), shown.excludes)
 		marked, coloured := subtitles.MarkColours(selected)
 		if sub.Encoder != "mov_text" {
 			marked = selected
@@ -91,8 +92,8 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 		differs := sub.IsCaptions() || sub.IsOwnText() || len(cues) < len(selected) ||
 			slices.ContainsFunc(tracks[sub.Index], func(s subtitle.Cue) bool { return s.Drawn })
 		differs = differs || sub.Codec == "webvtt" // FFmpeg keeps blank lines, at which players of SubRip stop reading
-		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return a.overruns(c.From.Seconds(), c.To.Seconds()) })
-		cues = a.cuesInRange(cues, sub)
+		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return shown.overruns(c.From.Seconds(), c.To.Seconds()) })
+		cues = shown.cuesInside(cues, sub)
 		if sub.Encoder == "mov_text" {
 			joined := subtitles.OneAtATime(cues)
 			differs = differs || coloured || !slices.EqualFunc(cues, joined, func(a, b subtitles.Cue) bool { return a.From == b.From && a.To == b.To })
@@ -146,21 +147,22 @@ func writeCues(path, encoder string, cues []subtitles.Cue) error {
 	return os.WriteFile(path, []byte(subtitles.SubRip(cues, subtitle.SubRipText)), 0o600)
 }
 
-// cuesInRange returns the cues inside the requested range, on the clock of the other input.
-func (a attempt) cuesInRange(cues []subtitles.Cue, sub plan.Track) (inside []subtitles.Cue) {
+// cuesInside returns the cues inside the requested range, on the clock of the other input.
+func (r cueRange) cuesInside(cues []subtitles.Cue, sub plan.Track) (inside []subtitles.Cue) {
 	at := func(seconds float64) time.Duration { return time.Duration(seconds*1000) * time.Millisecond }
-	skipped, end := at(a.plan.From), a.plan.RecordingEnd()
-	if seekArgs(a) == nil {
+	skipped, end := at(r.from), r.recordingEnd
+	if !r.seeks {
 		skipped = 0
 	}
 	if end == 0 && sub.IsCaptions() { // the last one may never be erased
-		end = a.Info.Duration - a.plan.From
+		end = r.duration - r.from
 	}
 	for _, c := range cues {
 		if end > 0 {
-			c.To = min(c.To, at(a.plan.From+end))
+			c.To = min(c.To, at(r.from+end))
 		}
-		if c.From < c.To && c.From >= at(a.plan.From) && (a.plan.To == 0 || c.To <= at(a.plan.To+boundSlack)) {
+		endsInside := r.to == 0 || c.To <= at(r.to+boundSlack)
+		if c.From < c.To && c.From >= at(r.from) && endsInside {
 			inside = append(inside, subtitles.Cue{From: c.From - skipped, To: c.To - skipped, Text: c.Text, Place: c.Place})
 		}
 	}

@@ -3,6 +3,7 @@ package encode
 import (
 	"strconv"
 
+	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -27,7 +28,7 @@ func trackNameArgs(a attempt) (args []string) {
 		name("v", 0, *a.tracks.Film())
 	}
 	for i, sound := range a.tracks.Sounds() {
-		sound.Title += a.downmixSuffix(sound)
+		sound.Title += downmixSuffix(a.plan.Audio, sound)
 		name("a", i, sound)
 	}
 	for i, sub := range a.tracks.Subtitles() {
@@ -38,8 +39,8 @@ func trackNameArgs(a attempt) (args []string) {
 
 // downmixSuffix returns what follows the name of a listed audio track that is mixed down. The name may promise
 // surround sound, and another track may have it.
-func (a attempt) downmixSuffix(sound media.Stream) string {
-	n := a.plan.Audio.For(sound).Channels
+func downmixSuffix(audio plan.Audio, sound media.Stream) string {
+	n := audio.For(sound).Channels
 	downmixed := n != 0 && n <= 2 && n < sound.Channels
 	if sound.Variant == 0 || sound.Title == "" || !downmixed {
 		return ""

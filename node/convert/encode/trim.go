@@ -69,11 +69,11 @@ func boundArgs(a attempt) []string {
 func partArgs(a attempt) []string {
 	var args []string
 	for i, sub := range a.tracks.Subtitles() {
-		if a.subtitleFiles[sub.Index] != "" && !copiesFile(sub) { // see [attempt.cuesInRange]
+		if a.subtitleFiles[sub.Index] != "" && !copiesFile(sub) { // see [cueRange.cuesInside]
 			continue
 		}
 		var filters []string
-		if outside := a.outside(sub); outside != "" {
+		if outside := a.cueRange().outsideExpr(sub); outside != "" {
 			filters = append(filters, "noise=drop="+outside)
 		}
 		if end := a.plan.RecordingEnd(); end > 0 && a.plan.To == 0 && sub.Encoder == "copy" {
@@ -86,35 +86,34 @@ func partArgs(a attempt) []string {
 	return args
 }
 
-// longCue is the duration in seconds from which [attempt.outside] may misjudge a subtitle.
+// longCue is the duration in seconds from which [cueRange.outsideExpr] may misjudge a subtitle.
 const longCue = 100
 
 // overruns reports whether a subtitle would lengthen the output in spite of [partArgs], unless it is
 // copied. Its track must then be rewritten.
-func (a attempt) overruns(from, to float64) bool {
-	if a.plan.To != 0 {
-		return to-from >= longCue && from < a.plan.To+boundSlack && to > a.plan.To
+func (r cueRange) overruns(from, to float64) bool {
+	if r.to != 0 {
+		return to-from >= longCue && from < r.to+boundSlack && to > r.to
 	}
-	end := a.plan.RecordingEnd()
-	return end > 0 && to > a.plan.From+end
+	return r.recordingEnd > 0 && to > r.from+r.recordingEnd
 }
 
 // mayOverrun reports whether a track must be read to look for such a subtitle.
-func (a attempt) mayOverrun(sub plan.Track, in check.Description) bool {
+func (r cueRange) mayOverrun(sub plan.Track, in check.Description) bool {
 	t, exact := in.TimesOf(sub.Stream)
-	return sub.Encoder != "copy" && (!exact && in.Main().Outlasted ||
-		slices.ContainsFunc(t.Cues, func(c media.Period) bool { return a.overruns(c.From, c.To) }))
+	unknown := !exact && in.Main().Outlasted
+	return sub.Encoder != "copy" && (unknown || slices.ContainsFunc(t.Cues, func(c media.Period) bool { return r.overruns(c.From, c.To) }))
 }
 
-// outside returns an ffmpeg expression that matches subtitles not fully inside the range.
-func (a attempt) outside(sub plan.Track) string {
+// outsideExpr returns an ffmpeg expression that matches subtitles not fully inside the range.
+func (r cueRange) outsideExpr(sub plan.Track) string {
 	var outside []string
-	if a.plan.From != 0 {
+	if r.from != 0 {
 		outside = append(outside, `lt(pts\,0)`)
 	}
-	if end := ffmpeg.Number(ffmpeg.Micro(a.plan.To - a.plan.From + boundSlack)); a.plan.To != 0 {
-		unit := "1/tb"
-		if matroska := a.plan.Format.Container == media.Matroska || a.plan.Format.Container == media.WebM; matroska && sub.Encoder != "copy" {
+	if r.to != 0 {
+		end, unit := ffmpeg.Number(ffmpeg.Micro(r.to-r.from+boundSlack)), "1/tb"
+		if matroska := r.into == media.Matroska || r.into == media.WebM; matroska && sub.Encoder != "copy" {
 			// FFmpeg 5 counts microseconds until it has written the file header and milliseconds
 			// after that, but always reports the former. Durations are whole milliseconds, and below [longCue].
 			unit = `if(gt(d\,100000)*not(mod(d\,1000))\,1000000\,1000)`

@@ -24,7 +24,7 @@ func (a attempt) twoPass() bool {
 // analysisArgs returns the arguments for the analysis pass, which runs the video's first pass and
 // measures loudness. It returns nil if neither is needed.
 func analysisArgs(a attempt) []string {
-	listens := a.plan.MeasuresLoudness(a.tracks)
+	listens := a.plan.Audio.MeasuresLoudness(a.tracks)
 	if !a.twoPass() && !listens {
 		return nil
 	}

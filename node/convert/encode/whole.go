@@ -26,7 +26,7 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if err != nil {
 		return Report{}, err
 	}
-	if err := e.runner.CheckEncoders(a.plan.LeastNeeds()); err != nil {
+	if err := e.runner.CheckEncoders(a.plan.Needs().Least); err != nil {
 		return Report{}, err
 	}
 	notes, err := e.TrySettings(ctx, a.plan)
@@ -85,7 +85,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 	if err := e.checkCopiedTimes(ctx, a); err != nil {
 		return Report{}, err
 	}
-	if a.Scan.AACChanges && len(a.plan.ForcedCopies(a.plan.Tracks)) > 0 && a.plan.Format.Container != media.AAC {
+	if a.Scan.AACChanges && len(a.plan.Audio.ForcedCopies(a.plan.Tracks)) > 0 && a.plan.Format.Container != media.AAC {
 		return Report{}, &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The AAC audio changes its format midway, so it cannot be copied. Convert it without the audio_codec copy."}
 	}
 	if a.Scan.AACChanges {
@@ -115,19 +115,19 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 			}
 		}
 		report := work.report
-		report.Copied, report.copiedSounds = a.tracks.Copied(), a.plan.OptionalCopies(a.tracks)
+		report.Copied, report.copiedSounds = a.tracks.Copied(), a.plan.Audio.OptionalCopies(a.tracks)
 		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
 		if err == nil {
-			err = e.fixFrameRate(a, report.Bytes, false)
+			err = e.edit(a, &report).fixFrameRate(false)
 		}
 		if err == nil {
-			err = e.completeTags(a, &report)
+			err = e.edit(a, &report).completeTags()
 		}
 		if err == nil {
-			err = e.check(ctx, tried, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in}, &report)
+			err = e.check(tried, &report).compare(ctx, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in})
 		}
 		if err == nil {
-			err = e.checkSilence(ctx, tried, &report)
+			err = e.check(tried, &report).silence(ctx)
 		}
 		if a.room > 0 && (err != nil || strings.Contains(report.Log, roomTooSmall)) && ctx.Err() == nil { // FFmpeg may only log that the room was too small
 			a.room, roomy = 0, false

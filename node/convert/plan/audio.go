@@ -42,7 +42,7 @@ func planAudio(p Plan) Audio {
 	a := Audio{AudioSettings: p.Request.Audio, inVideo: p.Format.Kind == media.Video}
 	a.perTrack = p.Options.Bitrate != 0 || p.Options.AudioBitrate != 0 || p.SizeMB != 0 && !a.inVideo
 	a.copies, a.names = p.MustCopyAudio(), p.NamesAudioCodec() && a.inVideo
-	a.staysLossless = p.Preserve && p.Format.Container == media.Matroska && !p.choosesLossyAudio()
+	a.staysLossless = p.Preserve && p.Format.Container == media.Matroska && !choosesLossyAudio(p.Request)
 	for _, t := range p.AudioTracks {
 		if a.inVideo {
 			a.listed = append(a.listed, Audio{AudioSettings: t.Settings, inVideo: true, perTrack: t.OwnBitrate,
@@ -61,9 +61,9 @@ func planAudio(p Plan) Audio {
 }
 
 // choosesLossyAudio reports whether an option asks for a certain codec, or for smaller audio.
-func (p Plan) choosesLossyAudio() bool {
-	o := p.Options
-	return p.NamesAudioCodec() || cmp.Or(float64(o.AudioBitrate), float64(o.Channels), o.SizeMB) != 0
+func choosesLossyAudio(r spec.Request) bool {
+	o := r.Options
+	return r.NamesAudioCodec() || cmp.Or(float64(o.AudioBitrate), float64(o.Channels), o.SizeMB) != 0
 }
 
 // BitrateOf returns the bits per second with which a track is encoded, or 0 if the encoder chooses them by
@@ -147,8 +147,8 @@ func (a Audio) MeasuresPeak(sound media.Stream) bool {
 }
 
 // MeasuresLoudness reports whether the loudness or the peak is measured before encoding.
-func (p Plan) MeasuresLoudness(c Tracks) bool {
-	return len(c.EncodedSounds()) > 0 && p.Audio.Loudness != 0 || slices.ContainsFunc(c.EncodedSounds(), p.Audio.MeasuresPeak)
+func (a Audio) MeasuresLoudness(c Tracks) bool {
+	return (len(c.EncodedSounds()) > 0 && a.Loudness != 0) || slices.ContainsFunc(c.EncodedSounds(), a.MeasuresPeak)
 }
 
 // checkAudioRates refuses a bitrate at which the encoder of AC-3 fails.
@@ -157,16 +157,16 @@ func checkAudioRates(p Plan) error {
 	for _, sound := range p.Tracks.EncodedSounds() {
 		a := p.Audio.For(sound)
 		if least := perChannel * a.ChannelsOf(sound); a.Codec.IsDolby() && a.BitrateOf(sound) < least {
-			return &spec.OptionError{Field: p.audioField(map[bool]string{true: "audio_bitrate", false: "bitrate"}[a.inVideo]),
+			return &spec.OptionError{Field: p.Audio.field(map[bool]string{true: "audio_bitrate", false: "bitrate"}[a.inVideo]),
 				Reason: fmt.Sprintf("%s needs a bit rate of %s or more for %d channels", a.Codec.ID, spec.Bitrate(least), a.ChannelsOf(sound))}
 		}
 	}
 	return nil
 }
 
-// audioField returns the field of an error about an option that a listed track has as its own setting.
-func (p Plan) audioField(option string) string {
-	if p.Audio.listed != nil {
+// field returns the field of an error about an option that a listed track has as its own setting.
+func (a Audio) field(option string) string {
+	if a.listed != nil {
 		return "options.audio"
 	}
 	return "options." + option

@@ -54,7 +54,7 @@ func TestAudioBitrateFollowsTheChannels(t *testing.T) {
 		}
 		recipe, notes := p.Recipe(), fmt.Sprint(note.Texts(p.Notes()))
 		if fmt.Sprint(rates) != row.want || strings.Contains(recipe, ffmpeg.AudioByTrack) != row.isNew ||
-			(p.NeedBits()&ffmpeg.EncoderBits([]string{ffmpeg.AudioByTrack}) != 0) != row.isNew ||
+			(p.Needs().Bits()&ffmpeg.EncoderBits([]string{ffmpeg.AudioByTrack}) != 0) != row.isNew ||
 			strings.Contains(notes, "treble") != row.warns {
 			t.Errorf("got %v, the recipe %q and the notes %s, want %+v", rates, recipe, notes, row)
 		}

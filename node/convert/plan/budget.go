@@ -37,15 +37,16 @@ const (
 
 // FirstPass returns the fast conversion that measures the complexity of segments.
 func (p Plan) FirstPass() spec.Request {
-	density := 8 * p.videoBytes(0) / (p.frames() * float64(max(1, p.Video.Pixels())))
+	density := 8 * p.Size().video(0) / (p.frames() * float64(max(1, p.Video.Pixels())))
 	r := p.AtCRF(p.Video.crfScale().guess(math.Log2(usualDensity / density)))
 	r.Video.KeepsTree = r.Video.Speed() >= slices.Index(spec.Presets, "veryfast")
 	r.Video.Preset, r.Video.LooksAhead = "ultrafast", false
 	return r
 }
 
-// videoBytes returns the size to aim at for the video and its part of the container. rest is as in [Budget].
-func (p Plan) videoBytes(rest int64) float64 {
+// video returns the size to aim at for the video and its part of the container. rest is as in [Budget].
+func (s Size) video(rest int64) float64 {
+	p := s.plan
 	if p.SizeMB == 0 {
 		return max(1, float64(p.Video.Bitrate)*p.videoSeconds()/8)
 	}
@@ -73,17 +74,17 @@ func (b Budget) complexity() (sum float64) {
 	return max(1, sum)
 }
 
-// SampleCRF is like [Plan.NextCRF], and uses the first pass. It ignores Rest, which may become known
+// SampleCRF is like [Sampler.NextCRF], and uses the first pass. It ignores Rest, which may become known
 // during a round.
 func (b Budget) SampleCRF() (crf float64, settled bool) {
-	crf, halving := b.predict(b.Plan.videoBytes(0))
+	crf, halving := b.predict(b.Plan.Size().video(0))
 	crf = b.Plan.Video.crfScale().nearest(crf)
 	return crf, len(b.Rounds) > 1 && math.Abs(crf-b.Rounds[len(b.Rounds)-1].CRF) <= halving/3
 }
 
 // SegmentCRF returns the CRF for a segment that starts now.
 func (b Budget) SegmentCRF() float64 {
-	aim, all := b.Plan.videoBytes(b.Rest), b.complexity()
+	aim, all := b.Plan.Size().video(b.Rest), b.complexity()
 	base, halving := b.predict(aim)
 	// spent is measured. The others are predicted bytes: at the base CRF, or for running at their own.
 	var spent, finished, finishedReally, running, open float64
@@ -113,7 +114,7 @@ func (b Budget) SegmentCRF() float64 {
 func (b Budget) Refit(size int64, refits int) (map[int]float64, error) {
 	aim, got := sizeAim*float64(b.Plan.SizeLimit()), float64(size)
 	if b.Plan.SizeMB == 0 {
-		aim, got = b.Plan.videoBytes(0), float64(size-b.Rest)
+		aim, got = b.Plan.Size().video(0), float64(size-b.Rest)
 	}
 	over := b.Plan.SizeMB != 0 && size > b.Plan.SizeLimit()
 	var again map[int]float64
@@ -131,7 +132,7 @@ func (b Budget) Refit(size int64, refits int) (map[int]float64, error) {
 // worst ones, so that the quality becomes more even. Among similar ones it takes the last, which are short.
 func (b Budget) resize(change float64) map[int]float64 {
 	scale, direction := b.Plan.Video.crfScale(), -math.Copysign(1, change)
-	_, halving := b.predict(b.Plan.videoBytes(b.Rest))
+	_, halving := b.predict(b.Plan.Size().video(b.Rest))
 	var order []int
 	for i, s := range slices.Backward(b.Segments) {
 		if scale.nearest(s.CRF+direction*scale.step) != s.CRF {

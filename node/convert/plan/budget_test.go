@@ -19,7 +19,7 @@ import (
 // the first pass and the samples misjudge it. It returns the size, and the share that was encoded twice.
 func simulateBudget(t *testing.T, s spec.Request, seconds int, halving float64, random *rand.Rand) (size int64, repeated float64) {
 	info, x := plantest.Feature720(seconds)
-	cuts, _ := New(s.AtCRF(20), info).Split(x, 0, []int{1, 1, 1, 1})
+	cuts, _ := New(s.AtCRF(20), info).Splitter(0, []int{1, 1, 1, 1}).Split(x)
 	noise := func(spread float64) float64 { return math.Exp(spread * random.NormFloat64()) }
 	b := Budget{Plan: New(s, info), Rest: int64(16_000 * seconds)}
 	first, film := New(s, info).FirstPass().CRF(), noise(0.4)
@@ -110,11 +110,11 @@ func TestCRFSearchFindsTheSSIM(t *testing.T) {
 		s := spectest.To("mp4", spec.Options{TargetSSIM: 0.98})
 		var rounds []Measurement
 		for range SearchRounds {
-			if crf, settled := New(s, info).NextCRF(rounds); !settled {
+			if crf, settled := New(s, info).Sampler().NextCRF(rounds); !settled {
 				rounds = append(rounds, Measurement{CRF: crf, SSIM: 1 - 0.02*math.Exp2((crf-want)/10), Frames: 1})
 			}
 		}
-		if got, _ := New(s, info).NextCRF(rounds); math.Abs(got-min(max(want, 1), 51)) > 0.2 {
+		if got, _ := New(s, info).Sampler().NextCRF(rounds); math.Abs(got-min(max(want, 1), 51)) > 0.2 {
 			t.Errorf("got %v after %v, want %v", got, rounds, want)
 		}
 	}
@@ -125,7 +125,7 @@ func TestSamplesAreSpreadAndCheap(t *testing.T) {
 	for _, seconds := range []int{1, 5, 60, 1200} {
 		info, x := plantest.Feature720(seconds)
 		end, cost := 0, 0.0
-		for _, sample := range New(s, info).Samples(x, media.Segment{To: len(x.Pictures)}, 0) {
+		for _, sample := range New(s, info).Sampler().Samples(x, media.Segment{To: len(x.Pictures)}, 0) {
 			if sample.From < end || sample.To <= sample.From || sample.To > len(x.Pictures) || sample.Start+sample.Seconds > info.Duration {
 				t.Errorf("%d s: got %+v after frame %d", seconds, sample, end)
 			}
@@ -140,7 +140,7 @@ func TestSamplesAreSpreadAndCheap(t *testing.T) {
 func TestEstimateIgnoresAWrongFrameRate(t *testing.T) {
 	info, _ := plantest.Feature720(40)
 	for _, frames := range []int64{100, 20} { // in four samples of a second
-		if got := estimateVideo(New(spectest.To("mp4", spec.Options{}), info), []Measurement{{CRF: 23, Bytes: 1000, Frames: frames}}); got.Bytes != 10_000 {
+		if got := New(spectest.To("mp4", spec.Options{}), info).Sampler().estimateVideo([]Measurement{{CRF: 23, Bytes: 1000, Frames: frames}}); got.Bytes != 10_000 {
 			t.Errorf("%d frames: got %d bytes, want 10,000", frames, got.Bytes)
 		}
 	}
@@ -149,7 +149,7 @@ func TestEstimateIgnoresAWrongFrameRate(t *testing.T) {
 func TestTargetSSIMThatIsMissedGetsANote(t *testing.T) {
 	for ssim, want := range map[float64]int{0.99: 0, 0.968: 0, 0.959: 1, 0: 0} {
 		if got := note.Texts(New(spectest.To("mp4", spec.Options{TargetSSIM: 0.97}),
-			plantest.Film).TargetNotes(Measurement{CRF: 30, SSIM: ssim})); len(got) != want {
+			plantest.Film).Video.Quality().Notes(Measurement{CRF: 30, SSIM: ssim})); len(got) != want {
 			t.Errorf("%v: got %q, want length %v", ssim, got, want)
 		}
 	}

@@ -16,9 +16,9 @@ import (
 func burnFilter(v Video, part Part) string {
 	switch {
 	case v.Burned.IsText():
-		return v.burnTextFilter(part.Start)
+		return v.Overlay().textFilters(part.Start)
 	case v.Burned.IsBitmap():
-		return v.burnBitmapFilter()
+		return v.Overlay().bitmapFilters()
 	}
 	return ""
 }
@@ -28,20 +28,28 @@ type area struct{ x, y, width, height int }
 
 func even(n float64) int { return 2 * int(math.Round(n/2)) }
 
-// uncropped returns the picture without the user's crop.
-func (v Video) uncropped() area {
+// An Overlay places the subtitles that are burned into a video.
+type Overlay struct {
+	video     Video
+	picture   area // of the output
+	uncropped area // the picture without the user's crop
+}
+
+// Overlay returns how subtitles are drawn on the video.
+func (v Video) Overlay() Overlay {
 	m, _ := spec.ParseMargins(v.Crop)
 	in := afterCrop(v, afterEven(v, v.decoded()))
 	across := func(n int) int { return even(float64(n*v.Out.Width) / float64(max(1, in.Width))) }
 	down := func(n int) int { return even(float64(n*v.Out.Height) / float64(max(1, in.Height))) }
-	return area{-across(m[2]), -down(m[0]), v.Out.Width + across(m[2]) + across(m[3]), v.Out.Height + down(m[0]) + down(m[1])}
+	uncropped := area{-across(m[2]), -down(m[0]), v.Out.Width + across(m[2]) + across(m[3]), v.Out.Height + down(m[0]) + down(m[1])}
+	return Overlay{video: v, picture: area{0, 0, v.Out.Width, v.Out.Height}, uncropped: uncropped}
 }
 
 // CroppedShares returns the shares of the picture that the user crops at the top, bottom, left and right.
-func (v Video) CroppedShares() [4]float64 {
-	all := v.uncropped()
+func (o Overlay) CroppedShares() [4]float64 {
+	all := o.uncropped
 	w, h := float64(all.width), float64(all.height)
-	return [4]float64{float64(-all.y) / h, float64(all.y+all.height-v.Out.Height) / h, float64(-all.x) / w, float64(all.x+all.width-v.Out.Width) / w}
+	return [4]float64{float64(-all.y) / h, float64(all.y+all.height-o.picture.height) / h, float64(-all.x) / w, float64(all.x+all.width-o.picture.width) / w}
 }
 
 // pixelShape returns the width of a pixel on the screen, divided by its height.
@@ -52,10 +60,13 @@ func (v Video) pixelShape() float64 {
 	return 1
 }
 
-// fitsSubtitles reports whether subtitles are burned in that must be fitted to a crop or a shape.
-func (v Video) fitsSubtitles() bool {
-	whole := area{0, 0, v.Out.Width, v.Out.Height}
-	return v.Burned.IsText() && (v.uncropped() != whole || v.pixelShape() != 1) || v.Burned.IsBitmap() && (v.canvas() != whole || v.pixelShape() != 1)
+// isFitted reports whether subtitles are burned in that must be fitted to a crop or a shape.
+func (o Overlay) isFitted() bool {
+	stretched := o.video.pixelShape() != 1
+	if o.video.Burned.IsText() {
+		return stretched || o.uncropped != o.picture
+	}
+	return o.video.Burned.IsBitmap() && (stretched || o.canvas() != o.picture)
 }
 
 // Files in the working directory of a child that draws text.
@@ -67,41 +78,42 @@ const (
 // BurnsText reports whether the segments of a file need [encode.Task.BurnText].
 func (v Video) BurnsText() bool { return v.Burned.IsText() }
 
-// DimsSubtitles reports whether subtitles are burned into HDR, where their white would be the brightest that it has.
-func (v Video) DimsSubtitles() bool { return v.Burned.Type != "" && v.KeepsHDR() }
+// IsDimmed reports whether subtitles are burned into HDR, where their white would be the brightest that it has.
+func (o Overlay) IsDimmed() bool { return o.video.Burned.Type != "" && o.video.KeepsHDR() }
 
 // BurnsEmbeddedText reports whether finding that text means reading the whole input.
 func (v Video) BurnsEmbeddedText() bool { return v.BurnsText() && !v.Burned.IsFile() }
 
-func (v Video) burnsASS() bool { return v.Burned.Codec == "ass" || v.Burned.Codec == "ssa" }
+func (o Overlay) isASS() bool { return o.video.Burned.Codec == "ass" || o.video.Burned.Codec == "ssa" }
 
 // IsStoredShape reports whether an ASS script for a frame of this size was made for the stored pixels. Its author
 // then expects players to stretch it with the picture.
-func (v Video) IsStoredShape(width, height float64) bool {
-	all := v.uncropped()
-	return v.burnsASS() && math.Abs(width*float64(all.height)/(height*float64(all.width))-1) < 0.02
+func (o Overlay) IsStoredShape(width, height float64) bool {
+	all := o.uncropped
+	return o.isASS() && math.Abs(width*float64(all.height)/(height*float64(all.width))-1) < 0.02
 }
 
 // TextFilter returns the filter that draws the script in a file of the working directory.
-func (v Video) TextFilter(file string) string {
+func (o Overlay) TextFilter(file string) string {
 	filter := "subtitles=f=" + file + ":fontsdir=" + FontDir
-	if !v.burnsASS() {
+	if !o.isASS() {
 		filter += `:force_style=FontName\\=Go`
 	}
 	return filter
 }
 
-// burnTextFilter returns the filters that draw text. For that, the frames get their times in the input.
-func (v Video) burnTextFilter(start int64) string {
-	filter, all := v.TextFilter(BurnFile), v.uncropped()
+// textFilters returns the filters that draw text. For that, the frames get their times in the input.
+func (o Overlay) textFilters(start int64) string {
+	v := o.video
+	filter, all := o.TextFilter(BurnFile), o.uncropped
 	if v.pixelShape() != 1 && !v.StretchesText {
 		filter += fmt.Sprintf(":original_size=%.0fx%d", float64(all.width)*v.pixelShape(), all.height)
 	}
-	if v.DimsSubtitles() { // see [tonemap.TextColor]; FFmpeg 7 draws with the matrix of the frames
+	if o.IsDimmed() { // see [tonemap.TextColor]; FFmpeg 7 draws with the matrix of the frames
 		filter = "setparams=colorspace=smpte170m," + filter + ",setparams=colorspace=" + v.Color().Matrix
 	}
-	if all != (area{0, 0, v.Out.Width, v.Out.Height}) {
-		filter = fmt.Sprintf("pad=%d:%d:%d:%d,%s,crop=%d:%d:%[3]d:%[4]d", all.width, all.height, -all.x, -all.y, filter, v.Out.Width, v.Out.Height)
+	if all != o.picture {
+		filter = fmt.Sprintf("pad=%d:%d:%d:%d,%s,crop=%d:%d:%[3]d:%[4]d", all.width, all.height, -all.x, -all.y, filter, o.picture.width, o.picture.height)
 	}
 	if start == 0 {
 		return filter
@@ -113,10 +125,10 @@ func (v Video) burnTextFilter(start int64) string {
 
 // canvas returns the frame for which the bitmaps were made. It is larger than the uncropped picture if the
 // video has lost its bars before.
-func (v Video) canvas() area {
+func (o Overlay) canvas() area {
 	const wide, dvdWidth = 16.0 / 9, 720
-	all, film, text := v.uncropped(), v.Source, v.Burned
-	shape := float64(all.width) * v.pixelShape() / float64(max(1, all.height))
+	all, film, text := o.uncropped, o.video.Source, o.video.Burned
+	shape := float64(all.width) * o.video.pixelShape() / float64(max(1, all.height))
 	own := min(shape, wide) // DVDs do not say
 	switch {
 	case text.Width == film.Width && text.Height >= film.Height && film.Upright():
@@ -136,26 +148,26 @@ func (v Video) canvas() area {
 	return area{all.x - even(float64(w-all.width)/2), all.y - even(float64(h-all.height)/2), w, h}
 }
 
-// burnBitmapFilter returns the filters that draw bitmaps.
-func (v Video) burnBitmapFilter() string {
+// bitmapFilters returns the filters that draw bitmaps.
+func (o Overlay) bitmapFilters() string {
 	const narrowest, mostCut = 0.74, 0.4 // shares of the canvas; 4:3 has three quarters of 16:9
 	overlay := "overlay=eof_action=pass:repeatlast=0:format=yuv420"
-	if v.Depth() > 8 {
+	if o.video.Depth() > 8 {
 		overlay += "p10"
 	}
 	dim := ""
-	if v.DimsSubtitles() {
-		dim = tonemap.BitmapFilter(v.Source.Color) + ","
+	if o.IsDimmed() {
+		dim = tonemap.BitmapFilter(o.video.Source.Color) + ","
 	}
-	c, begin := v.canvas(), fmt.Sprintf("%s;[%s]%sscale=", ffmpeg.BeforeBitmaps, ffmpeg.StreamSpec(v.Burned), dim)
-	if float64(v.Out.Width) < narrowest*float64(c.width) { // long lines would not fit
-		c.width, c.height = v.Out.Width, even(float64(c.height*v.Out.Width)/float64(c.width))
-		c.x, c.y = 0, v.Out.Height-c.height
+	c, begin := o.canvas(), fmt.Sprintf("%s;[%s]%sscale=", ffmpeg.BeforeBitmaps, ffmpeg.StreamSpec(o.video.Burned), dim)
+	if float64(o.picture.width) < narrowest*float64(c.width) { // long lines would not fit
+		c.width, c.height = o.picture.width, even(float64(c.height*o.picture.width)/float64(c.width))
+		c.x, c.y = 0, o.picture.height-c.height
 	}
-	above, below := max(0, -c.y), max(0, c.y+c.height-v.Out.Height)
+	above, below := max(0, -c.y), max(0, c.y+c.height-o.picture.height)
 	if float64(max(above, below)) > mostCut*float64(c.height) {
-		c.width, c.height = even(float64(c.width*v.Out.Height)/float64(c.height)), v.Out.Height
-		c.x, c.y, above, below = even(float64(v.Out.Width-c.width)/2), 0, 0, 0
+		c.width, c.height = even(float64(c.width*o.picture.height)/float64(c.height)), o.picture.height
+		c.x, c.y, above, below = even(float64(o.picture.width-c.width)/2), 0, 0, 0
 	}
 	if above+below == 0 {
 		return fmt.Sprintf("%s%d:%d[text];%s[text]%s:x=%d:y=%d", begin, c.width, c.height, ffmpeg.BeforeBitmaps, overlay, c.x, c.y)

@@ -45,10 +45,10 @@ func (v Video) limitedRate() float64 {
 	const nearEnough = 0.79
 	has := v.Source.FPS
 	switch {
-	case v.undoesTelecine():
+	case v.Fields().undoesTelecine():
 		has = filmRate
-	case v.Deinterlaces() && v.isInterlaced():
-		has = v.frameRate()
+	case v.Fields().Deinterlaces() && v.Fields().isInterlaced():
+		has = v.Fields().frameRate()
 	}
 	if v.meetsMaxFPS(has) {
 		return 0

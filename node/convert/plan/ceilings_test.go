@@ -49,7 +49,7 @@ func TestCeilingOfALevelRefusesWhatItCannotHold(t *testing.T) {
 
 func TestCeilingStopsTheSearchAtTheBestCRF(t *testing.T) {
 	p := planAtRate(25, spec.Options{VideoCodec: spec.SVTAV1.Name, TargetSSIM: 0.99, MaxBitrate: 100_000})
-	if crf, settled := p.NextCRF([]Measurement{{CRF: 30, SSIM: 0.95}, {CRF: 8, SSIM: 0.93}}); crf != 30 || !settled {
+	if crf, settled := p.Sampler().NextCRF([]Measurement{{CRF: 30, SSIM: 0.95}, {CRF: 8, SSIM: 0.93}}); crf != 30 || !settled {
 		t.Errorf("got the CRF %v, %v, want the one with the higher score", crf, settled)
 	}
 }

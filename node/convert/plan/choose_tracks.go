@@ -92,7 +92,7 @@ func keptSounds(p Plan) []media.Stream {
 
 func audioTrack(p Plan, sound media.Stream, kept []media.Stream) Track {
 	switch keeps := slices.Contains(kept, sound); {
-	case keeps && p.MustCopy(sound):
+	case keeps && p.Audio.MustCopy(sound):
 		return copiedTrack(becauseAsked)
 	case keeps:
 		return keptTrack(audioReason(p, sound), p.Audio.For(sound).Codec.Encoder)

@@ -27,7 +27,7 @@ func videoReason(p Plan) Reason {
 		return becauseCompatible
 	case film.Codec != p.Video.Codec.ID:
 		return becauseOtherCodec
-	case !p.WithoutOptions(p.idleOptions()...).Untouched().Film:
+	case !p.WithoutOptions(p.Video.idleOptions()...).Untouched().Film:
 		return becauseAsked
 	case p.Video.ToneMaps():
 		return becauseToSDR
@@ -42,8 +42,7 @@ func videoReason(p Plan) Reason {
 }
 
 // idleOptions names the options that need no encoding, because the video is as they ask already.
-func (p Plan) idleOptions() (names []string) {
-	v := p.Video
+func (v Video) idleOptions() (names []string) {
 	crop, _ := spec.ParseMargins(v.Crop)
 	for name, idle := range map[string]bool{
 		"resolution":      min(v.Source.Width, v.Source.Height) <= v.ShortSide,
@@ -127,29 +126,29 @@ func (a Audio) hasTargetCodec(sound media.Stream) bool {
 }
 
 // MustCopy reports whether the user has ruled out encoding an audio track.
-func (p Plan) MustCopy(sound media.Stream) bool { return p.Audio.For(sound).copies }
+func (a Audio) MustCopy(sound media.Stream) bool { return a.For(sound).copies }
 
 // KeepsGaps reports whether a copy of an audio track may have the gaps of its source.
 func (p Plan) KeepsGaps(sound media.Stream) bool {
-	return p.MustCopy(sound) || (p.Preserve && p.Format.Container == media.Matroska)
+	return p.Audio.MustCopy(sound) || (p.Preserve && p.Format.Container == media.Matroska)
 }
 
 // ForcedCopies returns those of the audio tracks that must be copied.
-func (p Plan) ForcedCopies(t Tracks) []media.Stream {
-	return slices.DeleteFunc(t.Sounds(), func(sound media.Stream) bool { return !p.MustCopy(sound) })
+func (a Audio) ForcedCopies(t Tracks) []media.Stream {
+	return slices.DeleteFunc(t.Sounds(), func(sound media.Stream) bool { return !a.MustCopy(sound) })
 }
 
 // OptionalCopies returns the stream indexes of the audio tracks that are copied, but may be encoded if that fails.
-func (p Plan) OptionalCopies(t Tracks) []int {
-	return t.Where(func(track Track) bool { return !p.MustCopy(track.Stream) }).CopiedSounds()
+func (a Audio) OptionalCopies(t Tracks) []int {
+	return t.Where(func(track Track) bool { return !a.MustCopy(track.Stream) }).CopiedSounds()
 }
 
-// Mendable is like [Plan.OptionalCopies] for the tracks that are encoded if they have gaps.
+// Mendable is like [Audio.OptionalCopies] for the tracks that are encoded if they have gaps.
 func (p Plan) Mendable(t Tracks) []int {
 	if p.Verbatim {
 		return nil
 	}
-	return p.OptionalCopies(t)
+	return p.Audio.OptionalCopies(t)
 }
 
 // checkVideoCopy returns an [*spec.OptionError] if the video must be copied but cannot.
@@ -182,7 +181,7 @@ func checkVideoCopy(p Plan) error {
 
 // checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
 func checkAudioCopy(p Plan) error {
-	for _, sound := range p.ForcedCopies(p.Tracks) {
+	for _, sound := range p.Audio.ForcedCopies(p.Tracks) {
 		before := media.Info{Streams: p.Input.Streams[:max(0, slices.IndexFunc(p.Input.Streams, func(s media.Stream) bool { return s.Index == sound.Index }))]}
 		track := fmt.Sprintf("audio track %d (%s)", CountAudioTracks(before)+1, knownCodec(sound.Codec))
 		why, cure := "", "convert it without copying the audio"
@@ -200,7 +199,7 @@ func checkAudioCopy(p Plan) error {
 		default:
 			continue
 		}
-		return &spec.OptionError{Field: p.audioField("audio_codec"), Reason: why + "; " + cure}
+		return &spec.OptionError{Field: p.Audio.field("audio_codec"), Reason: why + "; " + cure}
 	}
 	return nil
 }

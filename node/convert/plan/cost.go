@@ -54,7 +54,7 @@ func restCost(p Plan) float64 {
 		if !p.Tracks.Copies(sound) {
 			sum += encodeCost(p, sound)
 		}
-		if p.MeasuresLoudness(p.Tracks) {
+		if p.Audio.MeasuresLoudness(p.Tracks) {
 			sum += ms * loudnessCost
 		}
 	}
@@ -100,17 +100,8 @@ func units(p Plan) int64 {
 		sound, _ := p.MainAudio()
 		return millis(p, sound)
 	}
-	seconds := p.Tracks.Film().Duration
-	if seconds == 0 {
-		seconds = p.Input.Duration
-	}
-	fps := p.Video.FPS
-	if fps == 0 {
-		fps = p.Tracks.Film().FPS
-	}
-	if fps == 0 {
-		fps = media.DefaultFPS
-	}
+	seconds := cmp.Or(p.Tracks.Film().Duration, p.Input.Duration)
+	fps := cmp.Or(p.Video.FPS, p.Tracks.Film().FPS, media.DefaultFPS)
 	return int64(p.Trimmed(seconds) * fps * float64(p.Video.Pixels()))
 }
 
@@ -121,10 +112,7 @@ func (v Video) SegmentUnits(part media.Segment) int64 {
 
 // millis returns the duration of an audio track in the output, in milliseconds.
 func millis(p Plan, sound media.Stream) int64 {
-	seconds := sound.Duration
-	if seconds == 0 {
-		seconds = p.Input.Duration
-	}
+	seconds := cmp.Or(sound.Duration, p.Input.Duration)
 	return int64(p.Trimmed(seconds)*1000 + 0.5)
 }
 

@@ -58,10 +58,22 @@ func Total(parts []Measurement) (sum Measurement) {
 	return sum
 }
 
+// A Quality is the score that a video should reach. Its methods are pure.
+type Quality struct {
+	metric ffmpeg.Metric
+	target float64 // 0: none
+	capped bool    // a highest bitrate may keep the video below the target
+}
+
+// Quality returns the target of the video.
+func (v Video) Quality() Quality {
+	return Quality{metric: v.Metric, target: v.Target, capped: v.MaxBitrate != 0}
+}
+
 // Total is like the function, for the metric of the target. XPSNR takes the mean of the errors, not of their decibels.
-func (v Video) Total(parts []Measurement) Measurement {
+func (q Quality) Total(parts []Measurement) Measurement {
 	sum := Total(parts)
-	if v.Metric == ffmpeg.XPSNR && sum.Score != 0 {
+	if q.metric == ffmpeg.XPSNR && sum.Score != 0 {
 		mean := 0.0
 		for _, m := range parts {
 			mean += math.Pow(10, -m.Score/20) * float64(m.Frames) / float64(sum.Frames)
@@ -83,8 +95,8 @@ const usualDensity = 0.06 // bits per pixel
 var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91}
 
 // fidelity converts a score to a scale on which one more means half the distortion.
-func (v Video) fidelity(score float64) float64 {
-	switch v.Metric {
+func (q Quality) fidelity(score float64) float64 {
+	switch q.metric {
 	case ffmpeg.XPSNR:
 		return score / 3
 	case ffmpeg.VMAF:
@@ -142,15 +154,16 @@ func (c curve) peak(log float64) (crf, lower float64, stuck bool) {
 
 // NextCRF returns the CRF at which the video should reach its score, size or bitrate, given the totals of
 // the rounds of samples so far. settled means that another round would add little.
-func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
+func (s Sampler) NextCRF(rounds []Measurement) (crf float64, settled bool) {
+	p := s.plan
 	scale := p.Video.crfScale()
-	fidelity := p.Video.fidelity
+	fidelity := p.Video.Quality().fidelity
 	var c curve
 	for _, m := range rounds {
 		if p.SearchesCRF() {
 			c = append(c, point{m.CRF, fidelity(m.ScoreIn(p.Video.Metric))})
 		} else {
-			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*timesRound(p, m)))})
+			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*s.timesRound(m)))})
 		}
 	}
 	switch best, _, stuck := c.peak(fidelity(p.Video.Target)); {
@@ -164,10 +177,10 @@ func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
 	case c == nil:
 		crf = p.FirstPass().CRF()
 	default:
-		crf, _ = c.solve(math.Log2(p.videoBytes(0)), scale.halving)
+		crf, _ = c.solve(math.Log2(p.Size().video(0)), scale.halving)
 	}
 	crf = scale.nearest(crf)
-	return crf, slices.ContainsFunc(c, func(p point) bool { return math.Abs(p.crf-crf) <= scale.halving/10 })
+	return crf, slices.ContainsFunc(c, func(at point) bool { return math.Abs(at.crf-crf) <= scale.halving/10 })
 }
 
 // guess returns a moderate CRF, up to a number of halvings from the usual one.
@@ -175,18 +188,17 @@ func (c crfScale) guess(halvings float64) float64 {
 	return c.nearest(c.usual + c.halving*min(max(halvings, -1.5), 1.5))
 }
 
-// TargetNotes returns a note if the score of the whole result is clearly below the target.
-func (p Plan) TargetNotes(result Measurement) []note.Note {
+// Notes returns a note if the score of the whole result is clearly below the target.
+func (q Quality) Notes(result Measurement) []note.Note {
 	const tolerated = 1.15 // times the distortion that was asked for
-	v := p.Video
-	score := result.ScoreIn(v.Metric)
+	score := result.ScoreIn(q.metric)
 	switch {
-	case !p.SearchesCRF() || score == 0 || v.fidelity(v.Target)-v.fidelity(score) <= math.Log2(tolerated):
+	case q.target == 0 || score == 0 || q.fidelity(q.target)-q.fidelity(score) <= math.Log2(tolerated):
 		return nil
-	case v.MaxBitrate != 0:
+	case q.capped:
 		return []note.Note{note.CeilingLowersScore.With()}
-	case v.Metric == ffmpeg.SSIM:
-		return []note.Note{note.SSIMBelowTarget.With(note.Decimal(score, 4), ffmpeg.Number(v.Target), ffmpeg.Number(result.CRF))}
+	case q.metric == ffmpeg.SSIM:
+		return []note.Note{note.SSIMBelowTarget.With(note.Decimal(score, 4), ffmpeg.Number(q.target), ffmpeg.Number(result.CRF))}
 	}
-	return []note.Note{note.ScoreBelowTarget.With(v.Metric.Label(), note.Decimal(score, 2), ffmpeg.Number(v.Target), ffmpeg.Number(result.CRF))}
+	return []note.Note{note.ScoreBelowTarget.With(q.metric.Label(), note.Decimal(score, 2), ffmpeg.Number(q.target), ffmpeg.Number(result.CRF))}
 }

@@ -75,32 +75,35 @@ func (v Video) UncroppedChain() string {
 }
 
 // WithBars returns the request with a crop that removes black bars, if they are plausible.
-func (p Plan) WithBars(bars spec.Margins) spec.Request {
+func (s Survey) WithBars(bars spec.Margins) spec.Request {
+	p := s.plan
 	whole, r := afterEven(p.Video, p.Video.decoded()), p.Request
 	for side, n := range p.Video.hidden() {
 		bars[side] = max(0, bars[side]-n)
 	}
 	r.Video.Crop = bars.String()
 	// An upright video in a wide frame fills nearly a third. Less than a quarter is a light in the dark.
-	if bars == (spec.Margins{}) || bars[0]+bars[1] > whole.Height*3/4 || bars[2]+bars[3] > whole.Width*3/4 || p.With(r).Video.checkCrop() != nil {
+	tooLarge := bars[0]+bars[1] > whole.Height*3/4 || bars[2]+bars[3] > whole.Width*3/4
+	if bars == (spec.Margins{}) || tooLarge || p.With(r).Video.checkCrop() != nil {
 		r.Video.Crop = ""
 	}
 	r.Options.Crop = r.Video.Crop
 	return r
 }
 
-// BarsNote tells the user what [Plan.WithBars] has chosen for this plan.
-func (p Plan) BarsNote() note.Note {
-	if p.Video.Crop == "" {
+// BarsNote tells the user what [Survey.WithBars] has chosen for this plan.
+func (s Survey) BarsNote() note.Note {
+	if s.plan.Video.Crop == "" {
 		return note.NoBars.With()
 	}
-	w, h := p.Video.cropped().Size()
-	return note.BarsRemoved.With(p.Video.Crop, strconv.Itoa(w&^1), strconv.Itoa(h&^1))
+	w, h := s.plan.Video.cropped().Size()
+	return note.BarsRemoved.With(s.plan.Video.Crop, strconv.Itoa(w&^1), strconv.Itoa(h&^1))
 }
 
 // BarSamples returns the seconds at which [encode.Encoder.FindBars] looks at the preceding keyframe, or nil
 // if the conversion does not ask for that.
-func (p Plan) BarSamples() (times []float64) {
+func (s Survey) BarSamples() (times []float64) {
+	p := s.plan
 	samples := min(max(int(p.Duration()/120), 12), 30)
 	for i := 0; i < samples && p.Video.Crop == spec.CropAuto; i++ {
 		times = append(times, ffmpeg.Micro(p.From+p.Duration()*float64(i+1)/float64(samples+1)))

@@ -14,17 +14,31 @@ import (
 // other. Progressive screens show stripes where something moves, so encoded video is deinterlaced.
 // Each frame becomes one and keeps its timestamp, unless the requested frame rate has room for both fields.
 
+// Fields says what happens to the fields of a video: they are deinterlaced, paired to undo telecine, or left alone.
+type Fields struct {
+	source     media.Stream
+	scanType   string
+	mode       string  // see [spec.VideoSettings].Deinterlace
+	fps        float64 // of the output; 0: that of the source
+	firstFrame float64 // see [Video]
+}
+
+// Fields returns what happens to the fields of the video.
+func (v Video) Fields() Fields {
+	return Fields{source: v.Source, scanType: v.ScanType, mode: v.Deinterlace, fps: v.FPS, firstFrame: v.firstFrame}
+}
+
 // deinterlacer returns the filters that deinterlace upright frames.
-func (v Video) deinterlacer() string {
+func (f Fields) deinterlacer() string {
 	start, mode := "", "bwdif=mode=send_frame"
-	if v.splitsFields() { // a field of the frame before a trimmed part might fall into it, but only in a segment
+	if f.areSplit() { // a field of the frame before a trimmed part might fall into it, but only in a segment
 		start, mode = "trim=start_pts=0,", "bwdif=mode=send_field"
 	}
-	switch v.ScanType {
+	switch f.scanType {
 	case spec.Telecine:
-		return v.inverseTelecine()
+		return f.inverseTelecine()
 	case spec.TopFieldFirst, spec.BottomFieldFirst:
-		return start + mode + ":parity=" + v.ScanType
+		return start + mode + ":parity=" + f.scanType
 	case spec.Interlaced:
 		return start + mode
 	}
@@ -33,30 +47,30 @@ func (v Video) deinterlacer() string {
 }
 
 // frameRate returns the frames per second of interlaced video. Some files count each field, and FFmpeg only estimates those of a DVD.
-func (v Video) frameRate() float64 {
+func (f Fields) frameRate() float64 {
 	const fastest = 40
-	if v.Source.FPS > fastest {
-		return v.Source.FPS / 2
+	if f.source.FPS > fastest {
+		return f.source.FPS / 2
 	}
-	if v.Source.FPS > 27 && v.Source.FPS != 30 {
+	if f.source.FPS > 27 && f.source.FPS != 30 {
 		return 29.97
 	}
-	return cmp.Or(v.Source.FPS, media.DefaultFPS)
+	return cmp.Or(f.source.FPS, media.DefaultFPS)
 }
 
-// splitsFields reports whether each field becomes a frame.
-func (v Video) splitsFields() bool {
-	return v.Deinterlaces() && v.ScanType != spec.Telecine && v.hasRoomForFields()
+// areSplit reports whether each field becomes a frame.
+func (f Fields) areSplit() bool {
+	return f.Deinterlaces() && f.scanType != spec.Telecine && f.haveRoom()
 }
 
-func (v Video) hasRoomForFields() bool { return v.FPS > 1.1*v.frameRate() }
+func (f Fields) haveRoom() bool { return f.fps > 1.1*f.frameRate() }
 
 // isInterlaced reports whether the video is known or marked to have interlaced frames.
-func (v Video) isInterlaced() bool {
-	if v.ScanType == spec.ScanAuto || v.ScanType == "" {
-		return v.Source.Interlaced
+func (f Fields) isInterlaced() bool {
+	if f.scanType == spec.ScanAuto || f.scanType == "" {
+		return f.source.Interlaced
 	}
-	return v.ScanType != spec.Progressive
+	return f.scanType != spec.Progressive
 }
 
 // An orientation is the rotation and mirroring that ffmpeg applies before our filters. It can move the
@@ -82,33 +96,33 @@ func deinterlaceFilter(v Video, _ Part) string {
 	if v.KeepsFields() && (v.ScanType == spec.TopFieldFirst || v.ScanType == spec.BottomFieldFirst) {
 		return "setfield=" + v.ScanType
 	}
-	if !v.Deinterlaces() {
+	if !v.Fields().Deinterlaces() {
 		return ""
 	}
 	around := orientationFilters[orientation{v.Source.Rotation, v.Source.Mirrored}]
-	return around[0] + v.deinterlacer() + around[1]
+	return around[0] + v.Fields().deinterlacer() + around[1]
 }
 
 // KeepsFields reports whether the output is encoded as interlaced.
 func (v Video) KeepsFields() bool {
 	_, h := v.Size()
-	return v.Deinterlace == spec.DeinterlaceNever && v.isInterlaced() && v.Source.Upright() && h%4 == 0 &&
+	return v.Deinterlace == spec.DeinterlaceNever && v.Fields().isInterlaced() && v.Source.Upright() && h%4 == 0 &&
 		v.Encoder != spec.Hardware && (v.Codec.Name == spec.X264.Name || v.Codec.Name == spec.MPEG4.Name)
 }
 
 // fieldNotes returns notes for the user about interlacing.
 func fieldNotes(p Plan) []note.Note {
 	switch v := p.Video; {
-	case !v.isInterlaced() || v.Codec.Lossless:
+	case !v.Fields().isInterlaced() || v.Codec.Lossless:
 		return nil
 	case p.Tracks.Copied().Film:
 		return []note.Note{note.CopyInterlaced.With()}
-	case v.undoesTelecine():
+	case v.Fields().undoesTelecine():
 		return []note.Note{note.TelecineUndone.With()}
-	case v.Deinterlaces() && v.ScanType != spec.ScanAuto && v.FPS < 1.9*v.frameRate():
+	case v.Fields().Deinterlaces() && v.ScanType != spec.ScanAuto && v.FPS < 1.9*v.Fields().frameRate():
 		rate := func(fps float64) string { return ffmpeg.Number(math.Round(100*fps) / 100) }
-		return []note.Note{note.Deinterlaced.With(), note.MotionReduced.With(rate(cmp.Or(v.FPS, v.frameRate())), rate(2*v.frameRate()))}
-	case v.Deinterlaces():
+		return []note.Note{note.Deinterlaced.With(), note.MotionReduced.With(rate(cmp.Or(v.FPS, v.Fields().frameRate())), rate(2*v.Fields().frameRate()))}
+	case v.Fields().Deinterlaces():
 		return []note.Note{note.Deinterlaced.With()}
 	case !v.KeepsFields():
 		return []note.Note{note.InterlacingUnmarked.With()}
@@ -117,13 +131,14 @@ func fieldNotes(p Plan) []note.Note {
 }
 
 // Deinterlaces reports whether the frames pass the deinterlacer, which changes their time base.
-func (v Video) Deinterlaces() bool {
-	return v.Deinterlace == spec.DeinterlaceAuto && (v.isInterlaced() || v.ScanType == spec.ScanAuto && v.Source.MayBeInterlaced())
+func (f Fields) Deinterlaces() bool {
+	judgesEachFrame := f.scanType == spec.ScanAuto && f.source.MayBeInterlaced()
+	return f.mode == spec.DeinterlaceAuto && (f.isInterlaced() || judgesEachFrame)
 }
 
 // withNeighbours adds the frames around a segment that the deinterlacer must see to treat it as in the uncut video.
-func (v Video) withNeighbours(x media.Index, part media.Segment) media.Segment {
-	if v.Deinterlaces() && !v.Source.MayBeInterlaced() || v.undoesTelecine() { // [media.Index.Around] allows for the rest
+func (f Fields) withNeighbours(x media.Index, part media.Segment) media.Segment {
+	if (f.Deinterlaces() && !f.source.MayBeInterlaced()) || f.undoesTelecine() { // [media.Index.Around] allows for the rest
 		const twoCycles = 12
 		part.From, part.To = max(0, part.From-twoCycles), min(len(x.Pictures), part.To+twoCycles)
 	}

@@ -10,10 +10,19 @@ import (
 	"malla/node/media"
 )
 
-// NeedBits returns the encoder bits that the tasks need. A node can run them if need&have == need.
-func (p Plan) NeedBits() uint64 {
-	return ffmpeg.EncoderBits(append(p.Encoders(), releaseNeeds(p)...))
+// Needs are the encoders that a node must have for a conversion.
+type Needs struct {
+	All   []string // for every task
+	Least []string // for the conversion in one piece; see [leastNeeds]
 }
+
+// Needs returns the encoders that the conversion needs.
+func (p Plan) Needs() Needs {
+	return Needs{All: append(p.Encoders(), releaseNeeds(p)...), Least: leastNeeds(p)}
+}
+
+// Bits returns the encoder bits that the tasks need. A node can run them if need&have == need.
+func (n Needs) Bits() uint64 { return ffmpeg.EncoderBits(n.All) }
 
 // releaseNeeds returns the pseudo encoders that keep a conversion from releases which would make another result.
 func releaseNeeds(p Plan) (names []string) {
@@ -23,7 +32,7 @@ func releaseNeeds(p Plan) (names []string) {
 	if needsExactPicture(p) {
 		names = append(names, ffmpeg.ExactPicture)
 	}
-	if p.Options.Preserve != "" || p.Video.DimsSubtitles() {
+	if p.Options.Preserve != "" || p.Video.Overlay().IsDimmed() {
 		names = append(names, ffmpeg.Preserves)
 	}
 	return names
@@ -33,13 +42,13 @@ func releaseNeeds(p Plan) (names []string) {
 func needsExactPicture(p Plan) bool {
 	v := p.Video
 	unknown := p.Input.Container == media.MPEGVideo || p.Input.Container == media.MPEG4 || v.Source.FPS > 1.01*svtMaxFPS // they refuse these
-	return unknown || p.EncodesVideo() && (v.Deinterlaces() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.fitsSubtitles()) ||
+	return unknown || p.EncodesVideo() && (v.Fields().Deinterlaces() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.Overlay().isFitted()) ||
 		slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop })
 }
 
-// LeastNeeds lists the encoders without which the file cannot be converted even in one piece.
+// leastNeeds lists the encoders without which the file cannot be converted even in one piece.
 // Copied streams need none, and OpenH264 can replace libx264 unless the result must be lossless.
-func (p Plan) LeastNeeds() []string {
+func leastNeeds(p Plan) []string {
 	var names []string
 	copied := p.Tracks.Copied()
 	if p.Format.Kind == media.Video && !copied.Film {
@@ -64,10 +73,10 @@ func (p Plan) LeastNeeds() []string {
 	return append(names, releaseNeeds(p)...)
 }
 
-// LeastNeedBits is like [Plan.NeedBits] for a mesh that lacks some of those encoders. The file
+// LeastBits is like [Needs.Bits] for a mesh that lacks some of those encoders. The file
 // must be converted in one piece. There is a note only if an encoder is replaced.
-func (p Plan) LeastNeedBits(nodes []uint64) (needs uint64, notes []note.Note) {
-	names := p.LeastNeeds()
+func (n Needs) LeastBits(nodes []uint64) (needs uint64, notes []note.Note) {
+	names := n.Least
 	if i := slices.Index(names, ffmpeg.SoftwareH264); i >= 0 {
 		best := slices.Replace(slices.Clone(names), i, i+1, spec.X264.Name)
 		if ffmpeg.MissingEncoders(ffmpeg.EncoderBits(best), nodes) == "" {

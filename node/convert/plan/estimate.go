@@ -11,9 +11,9 @@ import (
 
 const audioSampleSeconds = 60
 
-// CheckSamples returns an error if samples cannot be spread over the file.
-func (p Plan) CheckSamples() error {
-	if p.Duration() <= 0 || p.EncodesVideo() && p.videoSeconds() <= 0 {
+// Check returns an error if samples cannot be spread over the file.
+func (s Sampler) Check() error {
+	if s.plan.Duration() <= 0 || (s.plan.EncodesVideo() && s.plan.videoSeconds() <= 0) {
 		return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The file's duration is unknown, so no samples can be taken. Convert it without an estimate or target_ssim."}
 	}
 	return nil
@@ -21,24 +21,25 @@ func (p Plan) CheckSamples() error {
 
 // AudioSample returns the part of the audio that stands for the whole. Copied audio is taken from the
 // start, because seeking would add the packets since a keyframe of the video.
-func (p Plan) AudioSample() Sample {
-	all := p.Duration()
+func (s Sampler) AudioSample() Sample {
+	all := s.plan.Duration()
 	at := Sample{Seconds: min(all, audioSampleSeconds)}
-	if len(p.Tracks.CopiedSounds()) == 0 {
+	if len(s.plan.Tracks.CopiedSounds()) == 0 {
 		at.Start = (all - at.Seconds) / 2
 	}
 	return at
 }
 
 // Estimate predicts the result of the conversion on a number of idle slots, from the totals of the rounds
-// of video samples and the result of [Plan.AudioSample]. It is pure.
-func (p Plan) Estimate(rounds []Measurement, audio Measurement, slots int) Measurement {
-	times := p.Duration() / max(p.AudioSample().Seconds, 0.001)
+// of video samples and the result of [Sampler.AudioSample]. It is pure.
+func (s Sampler) Estimate(rounds []Measurement, audio Measurement, slots int) Measurement {
+	p := s.plan
+	times := p.Duration() / max(s.AudioSample().Seconds, 0.001)
 	audioBytes, audioSeconds := int64(times*float64(audio.Bytes)), StartCost+times*max(0, audio.Seconds-StartCost)
 	var m Measurement
 	switch c := p.Tracks; {
 	case len(rounds) > 0:
-		m = estimateVideo(p, rounds)
+		m = s.estimateVideo(rounds)
 	case c.Copied().Film:
 		m.Bytes, m.SSIM = copiedVideoBytes(p.Input, audioBytes), 1
 	}
@@ -51,13 +52,14 @@ func (p Plan) Estimate(rounds []Measurement, audio Measurement, slots int) Measu
 }
 
 // estimateVideo extrapolates the round that came closest to the wanted CRF.
-func estimateVideo(p Plan, rounds []Measurement) Measurement {
+func (s Sampler) estimateVideo(rounds []Measurement) Measurement {
+	p := s.plan
 	crf := rounds[0].CRF
-	if p.SearchesCRF() || p.SharesBits() {
-		crf, _ = p.NextCRF(rounds)
+	if p.FindsCRF() {
+		crf, _ = s.NextCRF(rounds)
 	}
 	m := slices.MinFunc(rounds, func(a, b Measurement) int { return cmp.Compare(math.Abs(a.CRF-crf), math.Abs(b.CRF-crf)) })
-	times, larger := timesRound(p, m), math.Exp2((m.CRF-crf)/p.Video.crfScale().halving)
+	times, larger := s.timesRound(m), math.Exp2((m.CRF-crf)/p.Video.crfScale().halving)
 	all := Measurement{CRF: crf, SSIM: m.SSIM, Score: m.Score, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
 	switch {
 	case p.SearchesCRF():
@@ -69,7 +71,7 @@ func estimateVideo(p Plan, rounds []Measurement) Measurement {
 		all.Seconds *= 1 + firstPass
 	}
 	if p.HasTargetRate() && crf != p.Video.crfScale().least {
-		all.Bytes = int64(p.videoBytes(0))
+		all.Bytes = int64(p.Size().video(0))
 	}
 	return all
 }

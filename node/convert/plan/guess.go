@@ -15,32 +15,34 @@ const (
 	usualLosslessBits  = 4      // per pixel
 )
 
-// GuessBytes returns the size that the output would have for typical content. It encodes nothing, so it can be off by half or more.
-// It is pure.
-func (p Plan) GuessBytes() int64 {
+// Guess returns the size that the output would have for typical content. It encodes nothing, so it can be off by half or more.
+func (s Size) Guess() int64 {
+	p := s.plan
 	if p.Feasible() != nil {
 		return 0
 	}
-	c, audio := p.Tracks, p.GuessAudioBytes()
+	c, audio := p.Tracks, s.GuessAudio()
 	switch {
 	case c.Film() == nil:
 		return audio
 	case c.Copied().Film:
 		return audio + copiedVideoBytes(p.Input, audio)
 	case p.HasTargetRate():
-		return audio + int64(p.videoBytes(audio))
+		return audio + int64(s.video(audio))
 	}
 	bits := usualDensity
-	if scale := p.Video.crfScale(); p.Video.Codec.Lossless {
+	if p.Video.Codec.Lossless {
 		bits = usualLosslessBits
 	} else if p.HasCRF() && !p.SearchesCRF() {
+		scale := p.Video.crfScale()
 		bits *= math.Exp2((scale.usual - p.CRF()) / scale.halving)
 	}
 	return audio + int64(bits*float64(units(p))/8)
 }
 
-// GuessAudioBytes is like [Plan.GuessBytes] for the audio tracks.
-func (p Plan) GuessAudioBytes() int64 {
+// GuessAudio is like [Size.Guess] for the audio tracks.
+func (s Size) GuessAudio() int64 {
+	p := s.plan
 	rate := 0.0
 	for _, sound := range p.Tracks.Sounds() {
 		rate += p.Audio.For(sound).guessRate(sound, p.Tracks.Copies(sound))

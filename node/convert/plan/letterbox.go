@@ -17,8 +17,8 @@ import (
 const shapeSlack = 1.05
 
 // ShapeNotes returns a note if samples of the video differ from its start in their aspect ratio, which is 0 if unknown.
-func (p Plan) ShapeNotes(shapes []float64) []note.Note {
-	film := p.Video.Source
+func (s Survey) ShapeNotes(shapes []float64) []note.Note {
+	film := s.plan.Video.Source
 	first := film.SampleAspect * float64(film.Width) / float64(max(1, film.Height))
 	differs := func(shape float64) bool { return shape > 0 && (shape < first/shapeSlack || shape > first*shapeSlack) }
 	if first > 0 && film.Crop == [4]int{} && slices.ContainsFunc(shapes, differs) {

@@ -17,6 +17,12 @@ func soundTracks(info media.Info) []media.Stream {
 	return slices.DeleteFunc(slices.Clone(info.Streams), func(s media.Stream) bool { return !s.IsAudio() && s.Unused != media.Ended })
 }
 
+// TrackNumber returns the number by which options name an audio or subtitle track, or 0 if they cannot.
+func TrackNumber(info media.Info, t Track) int {
+	return 1 + slices.IndexFunc(map[string][]media.Stream{"audio": soundTracks(info), "subtitle": subtitleTracks(info)}[t.Type],
+		func(s media.Stream) bool { return s.Index == t.Index })
+}
+
 // findSound returns the audio track with a number, or the main one in a language.
 func findSound(info media.Info, source spec.TrackSource) (media.Stream, bool) {
 	n, err := strconv.Atoi(string(source))

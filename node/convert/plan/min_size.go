@@ -15,9 +15,10 @@ const (
 	minLosslessPixelBits = 0.2 // bits per pixel of lossless video
 )
 
-// MinBytes returns a lower bound of the output's size, or 0 if unknown. A conversion need not
-// start with less free space than that. MinBytes is pure.
-func (p Plan) MinBytes() int64 {
+// Min returns a lower bound of the output's size, or 0 if unknown. A conversion need not
+// start with less free space than that.
+func (s Size) Min() int64 {
+	p := s.plan
 	if p.Feasible() != nil {
 		return 0
 	}
@@ -31,26 +32,27 @@ func (p Plan) MinBytes() int64 {
 	return int64(rate * p.Duration() / 8)
 }
 
-// LeastBytes is like [Plan.MinBytes], but also knows that a copied video is most of its file.
-func (p Plan) LeastBytes() int64 {
+// Least is like [Size.Min], but also knows that a copied video is most of its file.
+func (s Size) Least() int64 {
+	p := s.plan
 	if p.Feasible() != nil || !p.Tracks.Copied().Film || p.IsTrimmed() {
-		return p.MinBytes()
+		return s.Min()
 	}
 	video := 0.95 * float64(p.Input.Size)
-	for _, s := range p.Input.Streams {
+	for _, track := range p.Input.Streams {
 		switch {
-		case s.Index == p.Tracks.Film().Index:
-		case s.IsAudio() && s.BitRate != 0:
-			video -= float64(s.BitRate) * p.Input.Duration / 8
-		case s.IsAudio():
-			video -= 3 * float64(s.SampleRate*s.Channels) * p.Input.Duration
-		case s.Type == "subtitle":
+		case track.Index == p.Tracks.Film().Index:
+		case track.IsAudio() && track.BitRate != 0:
+			video -= float64(track.BitRate) * p.Input.Duration / 8
+		case track.IsAudio():
+			video -= 3 * float64(track.SampleRate*track.Channels) * p.Input.Duration
+		case track.Type == "subtitle":
 			video -= 0.005 * float64(p.Input.Size)
-		case !s.Cover: // its size is unknown
-			return p.MinBytes()
+		case !track.Cover: // its size is unknown
+			return s.Min()
 		}
 	}
-	return max(p.MinBytes(), int64(video))
+	return max(s.Min(), int64(video))
 }
 
 // minRate returns a lower bound of an audio track's bits per second.
@@ -91,7 +93,7 @@ func checkOutputSize(p Plan) error {
 	if p.Video.Codec.Lossless && p.EncodesVideo() {
 		rate = losslessPixelBits * p.Video.pixelRate()
 	}
-	size := max(float64(p.MinBytes()), rate*p.Duration()/8)
+	size := max(float64(p.Size().Min()), rate*p.Duration()/8)
 	if size < 0.99*ffmpeg.DefaultMaxBytes {
 		return nil
 	}

@@ -29,7 +29,7 @@ func TestLeastBytes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := New(spectest.To(row.format, o), row.info).MinBytes(); got < row.least*1000 || got >= row.below*1000 {
+		if got := New(spectest.To(row.format, o), row.info).Size().Min(); got < row.least*1000 || got >= row.below*1000 {
 			t.Errorf("%s %s: %d bytes, want %d to %d KB", row.format, row.raw, got, row.least, row.below)
 		}
 	}

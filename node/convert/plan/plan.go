@@ -63,7 +63,7 @@ func (p Plan) Check() error {
 	if err := p.Format.Fits(p.Input); err != nil {
 		return err
 	}
-	return cmp.Or(p.Video.checkCrop(), p.Video.checkTelecine(), checkBurn(p), checkListedTracks(p), checkAudioRates(p), checkSVT(p),
+	return cmp.Or(p.Video.checkCrop(), p.Video.Fields().checkTelecine(), checkBurn(p), checkListedTracks(p), checkAudioRates(p), checkSVT(p),
 		p.Video.checkLevel(), checkOutputSize(p), p.Feasible())
 }
 

@@ -26,16 +26,17 @@ type Margins struct{ Before, After int }
 
 // StillMargins returns the margins for a machine with that many threads. With the wide ones, a still has about the quality
 // that it gets in the whole video. The narrow ones take half the time, and are off by about 1 dB of PSNR.
-func (p Plan) StillMargins(threads int) Margins {
-	if p.Video.Source.Width*p.Video.Source.Height > max(threads, 1)*1920*1080/4 {
+func (s Sampler) StillMargins(threads int) Margins {
+	if s.plan.Video.Source.Width*s.plan.Video.Source.Height > max(threads, 1)*1920*1080/4 {
 		return Margins{Before: 4, After: 8}
 	}
 	return Margins{Before: 14, After: 14}
 }
 
-// StillAt returns the still at a time of an untrimmed video. x comes from [Plan.Cuttable]. With nearKeyframe, it moves back to where
+// StillAt returns the still at a time of an untrimmed video. x comes from [Sampler.Cuttable]. With nearKeyframe, it moves back to where
 // the fewest frames must be decoded. It is pure.
-func (p Plan) StillAt(x media.Index, at float64, nearKeyframe bool, m Margins) Still {
+func (s Sampler) StillAt(x media.Index, at float64, nearKeyframe bool, m Margins) Still {
+	p := s.plan
 	rate := cmp.Or(p.Video.Source.FPS, media.DefaultFPS)
 	inInput := func(frames int) int { return int(math.Ceil(float64(frames) / p.Video.framesPerInput())) }
 	lead, tail := inInput(m.Before), inInput(m.After)
@@ -87,15 +88,15 @@ func (v Video) ScreenFilter(w, h int) string {
 	return scale + ":in_color_matrix=" + scaleMatrix(cmp.Or(c.Matrix, v.Source.ShownMatrix())) + ",format=rgba"
 }
 
-// FindsCRF reports whether the CRF follows from a score, a size or a bitrate; see [Plan.NextCRF].
+// FindsCRF reports whether the CRF follows from a score, a size or a bitrate; see [Sampler.NextCRF].
 func (p Plan) FindsCRF() bool { return p.SearchesCRF() || p.SharesBits() }
 
 // NearestCRF returns the valid CRF that is closest to crf.
-func (p Plan) NearestCRF(crf float64) float64 { return p.Video.crfScale().nearest(crf) }
+func (v Video) NearestCRF(crf float64) float64 { return v.crfScale().nearest(crf) }
 
-// quickSampling is like [sampling] for a user who waits.
-func quickSampling(p Plan) (count, share float64) {
-	count, share = sampling(p)
+// quick returns the sampler for a user who waits.
+func (s Sampler) quick() Sampler {
+	p := s.plan
 	most, seconds := 16.0, minSampleSeconds
 	if p.FindsCRF() { // it takes several rounds
 		most /= 2
@@ -103,16 +104,16 @@ func quickSampling(p Plan) (count, share float64) {
 	if p.Video.Codec.ID == spec.AnyAV1 {
 		seconds *= 2
 	}
-	return min(count, most), min(share, max(seconds/p.videoSeconds(), MinSegmentFrames/p.frames()))
+	s.count, s.share = min(s.count, most), min(s.share, max(seconds/p.videoSeconds(), MinSegmentFrames/p.frames()))
+	return s
 }
 
-// QuickSamples is like [Plan.Samples] with fewer and shorter samples. Their order spreads even the first few over the video.
-func (p Plan) QuickSamples(x media.Index, all media.Segment) []Sample {
-	if !p.EncodesVideo() || p.videoSeconds() <= 0 {
+// QuickSamples is like [Sampler.Samples] with fewer and shorter samples. Their order spreads even the first few over the video.
+func (s Sampler) QuickSamples(x media.Index, all media.Segment) []Sample {
+	if !s.plan.EncodesVideo() || s.plan.videoSeconds() <= 0 {
 		return nil
 	}
-	count, share := quickSampling(p)
-	samples := p.spreadSamples(x, all, 0, count, share)
+	samples := s.quick().Samples(x, all, 0)
 	order := make([]int, len(samples))
 	for i := range order {
 		order[i] = i
@@ -125,23 +126,15 @@ func (p Plan) QuickSamples(x media.Index, all media.Segment) []Sample {
 	return spread
 }
 
-// AsRound scales the total of some [Plan.QuickSamples] to what a round of [Plan.Samples] would measure.
-func (p Plan) AsRound(sum Measurement, taken int) Measurement {
-	count, share := sampling(p)
-	_, quick := quickSampling(p)
-	times := count * share / (float64(taken) * quick)
+// AsRound scales the total of some [Sampler.QuickSamples] to what a round of [Sampler.Samples] would measure.
+func (s Sampler) AsRound(sum Measurement, taken int) Measurement {
+	times := s.count * s.share / (float64(taken) * s.quick().share)
 	sum.Bytes, sum.Frames, sum.Seconds = int64(times*float64(sum.Bytes)), max(1, int64(times*float64(sum.Frames)+0.5)), times*sum.Seconds
 	return sum
 }
 
-// GuessAudioSample returns what [Plan.AudioSample] would measure for typical audio. That needs no input.
-func (p Plan) GuessAudioSample() Measurement {
-	share := p.AudioSample().Seconds / max(p.Duration(), 0.001)
-	return Measurement{Bytes: int64(share * float64(p.GuessAudioBytes())), Seconds: StartCost + share*restCost(p)}
-}
-
-// Number returns the number by which options name an audio or subtitle track, or 0 if they cannot.
-func (p Plan) Number(t Track) int {
-	return 1 + slices.IndexFunc(map[string][]media.Stream{"audio": soundTracks(p.Input), "subtitle": subtitleTracks(p.Input)}[t.Type],
-		func(s media.Stream) bool { return s.Index == t.Index })
+// GuessAudioSample returns what [Sampler.AudioSample] would measure for typical audio. That needs no input.
+func (s Sampler) GuessAudioSample() Measurement {
+	share := s.AudioSample().Seconds / max(s.plan.Duration(), 0.001)
+	return Measurement{Bytes: int64(share * float64(s.plan.Size().GuessAudio())), Seconds: StartCost + share*restCost(s.plan)}
 }

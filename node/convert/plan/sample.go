@@ -26,54 +26,55 @@ const (
 
 // Cuttable returns the frames that segments would cover if the video were worth splitting, or none. index
 // is called only if the answer depends on it.
-func (p Plan) Cuttable(index func() (media.Index, error)) (media.Index, media.Segment) {
+func (s Sampler) Cuttable(index func() (media.Index, error)) (media.Index, media.Segment) {
 	const slow = 1e6 // nanoseconds per pixel
-	if p.WhyUnsplit(slow, nil) != "" {
+	if s.plan.Splitter(slow, nil).WhyUnsplit() != "" {
 		return media.Index{}, media.Segment{}
 	}
 	x, err := index()
-	cuts, _ := p.Split(x, slow, nil)
+	cuts, _ := s.plan.Splitter(slow, nil).Split(x)
 	if err != nil || len(cuts.Segments) == 0 {
 		return media.Index{}, media.Segment{}
 	}
 	return x, media.Segment{From: cuts.Segments[0].From, To: cuts.Segments[len(cuts.Segments)-1].To}
 }
 
-// sampling returns the number of samples in a round, and the share of the video in each.
-func sampling(p Plan) (count, share float64) {
+// A Sampler picks short parts of a file, and predicts the whole conversion from their results. Its methods are pure.
+type Sampler struct {
+	plan  Plan
+	count float64 // of the samples of the video in a round
+	share float64 // of the video in each
+}
+
+// Sampler returns the sampler for a job.
+func (p Plan) Sampler() Sampler {
 	seconds, longer := p.videoSeconds(), 1.0
 	if p.Video.Codec.ID == spec.AnyAV1 { // its first seconds after a keyframe are better than the rest
 		longer = 2
 	}
 	least := longer * minSampleSeconds
-	count = min(minSamples*math.Ceil(seconds/(longer*sampleSpacing)/minSamples), maxSamples, max(1, math.Floor(seconds/least)))
-	share = min(max(sampleShare*seconds/count, least), longer*maxSampleSeconds) / seconds
-	return count, min(max(share, MinSegmentFrames/p.frames()), 1/count)
+	count := min(minSamples*math.Ceil(seconds/(longer*sampleSpacing)/minSamples), maxSamples, max(1, math.Floor(seconds/least)))
+	share := min(max(sampleShare*seconds/count, least), longer*maxSampleSeconds) / seconds
+	return Sampler{plan: p, count: count, share: min(max(share, MinSegmentFrames/p.frames()), 1/count)}
 }
 
 // timesRound returns how many times longer the video is than a round of its samples.
-func timesRound(p Plan, round Measurement) float64 {
-	count, share := sampling(p)
-	byFrames, byShare := p.frames()/float64(round.Frames), 1/(count*share)
+func (s Sampler) timesRound(round Measurement) float64 {
+	byFrames, byShare := s.plan.frames()/float64(round.Frames), 1/(s.count*s.share)
 	if math.Abs(byFrames/byShare-1) > 0.15 { // the declared frame rate is not the real one
 		return byShare
 	}
 	return byFrames
 }
 
-// Samples spreads samples evenly over the video. x and all come from [Plan.Cuttable], and rate is as
-// for [Plan.Split]. It is pure.
-func (p Plan) Samples(x media.Index, all media.Segment, rate float64) []Sample {
-	if p.videoSeconds() <= 0 {
+// Samples spreads samples evenly over the video. x and all come from [Sampler.Cuttable], and rate is as
+// for [Plan.Splitter].
+func (s Sampler) Samples(x media.Index, all media.Segment, rate float64) []Sample {
+	seconds, count, share := s.plan.videoSeconds(), s.count, s.share
+	if seconds <= 0 {
 		return nil
 	}
-	count, share := sampling(p)
-	return p.spreadSamples(x, all, rate, count, share)
-}
-
-func (p Plan) spreadSamples(x media.Index, all media.Segment, rate, count, share float64) []Sample {
-	seconds := p.videoSeconds()
-	frames, cost := float64(all.To-all.From), costOf(p, rate).film
+	frames, cost := float64(all.To-all.From), costOf(s.plan, rate).film
 	samples := make([]Sample, int(count))
 	for i := range samples {
 		at := (float64(i)+0.5)/count - share/2

@@ -16,34 +16,37 @@ import (
 // ScanFrames is the length of such a sample: three cycles of telecine, and the frame before them.
 const ScanFrames = 16
 
-// SuggestsFields reports whether the headers of the video make interlacing or telecine likely.
-func (v Video) SuggestsFields() bool {
-	return v.Source.MayBeInterlaced() || v.Source.Codec == "mpeg2video"
+// AreLikely reports whether the headers of the video make interlacing or telecine likely.
+func (f Fields) AreLikely() bool {
+	return f.source.MayBeInterlaced() || f.source.Codec == "mpeg2video"
 }
 
-// NeedsScanType reports whether the conversion should begin with [Plan.ScanSamples].
-func (p Plan) NeedsScanType() bool {
+// NeedsScanType reports whether the conversion should begin with [Survey.ScanSamples].
+func (s Survey) NeedsScanType() bool {
+	p := s.plan
 	v, film := p.Video, p.Video.Source
 	if !p.EncodesVideo() || v.ScanType != spec.ScanAuto || v.Deinterlace == spec.DeinterlaceNever {
 		return false
 	}
-	broadcast := (film.Codec == "h264" || film.Codec == "vc1") &&
-		(p.Input.Container.IsMPEG() || p.Input.Container != media.MOV && film.HasTVHeight())
+	fromTV := p.Input.Container.IsMPEG() || (p.Input.Container != media.MOV && film.HasTVHeight())
+	broadcast := (film.Codec == "h264" || film.Codec == "vc1") && fromTV
 	tvRate := math.Abs(film.FPS-25) < 0.01 || math.Abs(film.FPS-29.97) < 0.01
-	return film.Interlaced || (v.SuggestsFields() || broadcast) && tvRate || film.Codec == "mpeg2video" && v.mayBeTelecined()
+	mayBeVideo := (v.Fields().AreLikely() || broadcast) && tvRate
+	mayBeFilm := film.Codec == "mpeg2video" && v.Fields().mayBeTelecined()
+	return film.Interlaced || mayBeVideo || mayBeFilm
 }
 
 // ScanSamples spreads samples over the part of the video that is converted. x may be zero. Otherwise the samples
 // have frames, and their Start is not set. It is pure.
-func (p Plan) ScanSamples(x media.Index) (samples []Sample) {
+func (s Survey) ScanSamples(x media.Index) (samples []Sample) {
 	const most = 16
-	seconds := p.videoSeconds()
+	seconds := s.plan.videoSeconds()
 	count := max(1, int(min(math.Ceil(1.5*math.Sqrt(seconds)), most, seconds*media.DefaultFPS/ScanFrames)))
-	t := p.Timeline(x)
+	t := s.plan.Timeline(x)
 	for i := range count {
 		middle := (float64(i) + 0.5) / float64(count)
 		if len(x.Pictures) == 0 {
-			samples = append(samples, Sample{Start: ffmpeg.Micro(p.From + max(0, middle*seconds-ScanFrames/2.0/media.DefaultFPS))})
+			samples = append(samples, Sample{Start: ffmpeg.Micro(s.plan.From + max(0, middle*seconds-ScanFrames/2.0/media.DefaultFPS))})
 			continue
 		}
 		from := max(t.From, t.From+int(middle*float64(t.To-t.From))-ScanFrames/2)
@@ -58,10 +61,10 @@ func (p Plan) ScanSamples(x media.Index) (samples []Sample) {
 	return samples
 }
 
-// ScanSpans returns the bytes of the input that [Plan.ScanSamples] need.
-func (p Plan) ScanSpans(x media.Index) (spans []media.Span) {
-	for _, s := range p.ScanSamples(x) {
-		spans = append(spans, p.SegmentSpans(x, s.Segment)...)
+// ScanSpans returns the bytes of the input that [Survey.ScanSamples] need.
+func (s Survey) ScanSpans(x media.Index) (spans []media.Span) {
+	for _, sample := range s.ScanSamples(x) {
+		spans = append(spans, s.plan.Timeline(x).SegmentSpans(sample.Segment)...)
 	}
 	return spans
 }
@@ -170,12 +173,13 @@ func isSoftTelecine(times []float64) bool {
 
 // WithScans returns the request with the scan type that the samples show. If they show no fields, it stays automatic,
 // so a video that is marked as interlaced is still judged frame by frame.
-func (p Plan) WithScans(scans []Scan) spec.Request {
+func (s Survey) WithScans(scans []Scan) spec.Request {
+	p := s.plan
 	count := func(kinds ...Scan) int {
-		return len(slices.DeleteFunc(slices.Clone(scans), func(s Scan) bool { return !slices.Contains(kinds, s) }))
+		return len(slices.DeleteFunc(slices.Clone(scans), func(seen Scan) bool { return !slices.Contains(kinds, seen) }))
 	}
 	film, video := count(scanHardTelecine, scanSoftTelecine), count(scanInterlaced, scanTopFirst, scanBottomFirst)
-	if p.Video.hasRoomForFields() { // who asks for that rate expects fields
+	if p.Video.Fields().haveRoom() { // who asks for that rate expects fields
 		video += count(scanStriped)
 	}
 	others, r := count(scanProgressive, scanShifted), p.Request
@@ -185,7 +189,7 @@ func (p Plan) WithScans(scans []Scan) spec.Request {
 		isFilm = film > 0 && film >= video+others
 	}
 	switch {
-	case isFilm && p.Video.mayBeTelecined():
+	case isFilm && p.Video.Fields().mayBeTelecined():
 		r.Video.ScanType = spec.Telecine
 	case video+count(scanShifted, scanHardTelecine) == 0:
 		return r

@@ -30,7 +30,7 @@ func TestScanTypeIsSampledOnlyWhereFieldsAreLikely(t *testing.T) {
 			spec.Options{Deinterlace: spec.DeinterlaceNever}, false},
 		"a DVD of a chosen type": {videoIn(media.MPEGPS, media.Stream{Codec: "mpeg2video", Height: 576, FPS: 25}), spec.Options{ScanType: spec.Mixed}, false},
 	} {
-		if got := New(spectest.To("mkv", row.o), row.in).NeedsScanType(); got != row.want {
+		if got := New(spectest.To("mkv", row.o), row.in).Survey().NeedsScanType(); got != row.want {
 			t.Errorf("%s: got %v, want %v", name, got, row.want)
 		}
 	}
@@ -57,7 +57,7 @@ func TestScanTypeFollowsMostSamples(t *testing.T) {
 		"PAL is never telecine": {times(3, scanHardTelecine), 25, 0, spec.Mixed},
 	} {
 		in := videoIn(media.MPEGPS, media.Stream{Codec: "mpeg2video", Height: 480, FPS: row.has})
-		if got := New(spectest.To("mkv", spec.Options{FPS: row.fps}), in).WithScans(row.scans).Options.ScanType; got != row.want {
+		if got := New(spectest.To("mkv", spec.Options{FPS: row.fps}), in).Survey().WithScans(row.scans).Options.ScanType; got != row.want {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -32,9 +31,10 @@ const sceneSegmentSeconds = 5
 const minSceneSeconds = 0.9
 
 // Scenes cuts a segment at the frames at which its picture changes. They are in order. A long scene is also cut where
-// it needs a keyframe anyway. It is pure.
-func (p Plan) Scenes(x media.Index, part media.Segment, changes []int) (scenes []media.Segment) {
-	s := splitter{index: x, plan: p}
+// it needs a keyframe anyway.
+func (t Timeline) Scenes(part media.Segment, changes []int) (scenes []media.Segment) {
+	p, x := t.plan, t.Index
+	s := Splitter{index: x, plan: p}
 	from := part.From
 	cut := func(at int) {
 		if s.mayEnd(from, at, part.To) && SecondsOf(x, media.Segment{From: from, To: at}) >= minSceneSeconds &&
@@ -54,12 +54,6 @@ func (p Plan) Scenes(x media.Index, part media.Segment, changes []int) (scenes [
 	return append(scenes, media.Segment{From: from, To: part.To})
 }
 
-// SceneStart returns the second of the output at which a part begins.
-func (p Plan) SceneStart(x media.Index, part media.Segment) float64 {
-	t := p.Timeline(x)
-	return ffmpeg.Micro(float64(x.Micros(part.From)-x.Micros(t.From)) / 1e6)
-}
-
 // A SceneSearch finds the CRFs of the scenes of a segment, one after the other. Fast encodes predict each CRF, so
 // that most scenes are encoded only once with the real settings. Its methods are pure.
 type SceneSearch struct {
@@ -73,7 +67,7 @@ type SceneSearch struct {
 }
 
 // NewSceneSearch returns a search that starts at the CRF of the plan. Its first guesses were measured on real footage.
-func (p Plan) NewSceneSearch() *SceneSearch {
+func NewSceneSearch(p Plan) *SceneSearch {
 	gain, halving := 0.25, 2*p.Video.crfScale().halving
 	if p.Video.Codec.Name == spec.X264.Name || p.Video.Codec.Name == spec.X265.Name {
 		gain, halving = 0.55, 7.5
@@ -82,31 +76,33 @@ func (p Plan) NewSceneSearch() *SceneSearch {
 }
 
 // ProbedPart returns the frames of a scene that its fast encodes use: a second, from the keyframe before its middle.
-func (p Plan) ProbedPart(x media.Index, scene media.Segment) media.Segment {
+func (t Timeline) ProbedPart(scene media.Segment) media.Segment {
 	const fewest, most = 12, 24
 	frames := min(max((scene.To-scene.From)/4, fewest), most)
-	key, _ := x.KeyAt((scene.From + scene.To) / 2)
+	key, _ := t.Index.KeyAt((scene.From + scene.To) / 2)
 	from := max(scene.From, key.Picture)
-	if from+frames > scene.To || !(splitter{index: x, plan: p}).longEnough(from, from+frames) {
+	if from+frames > scene.To || !(Splitter{index: t.Index, plan: t.plan}).longEnough(from, from+frames) {
 		return scene
 	}
 	return media.Segment{From: from, To: from + frames}
 }
 
-// OneCRF returns the conversion of a single scene.
-func (p Plan) OneCRF(crf float64) spec.Request {
-	r := p.AtCRF(crf)
+// oneCRF returns the conversion of a single scene.
+func (s *SceneSearch) oneCRF(crf float64) spec.Request {
+	r := s.plan.AtCRF(crf)
 	r.Video.PerScene = false
 	return r
 }
 
 // probesScenes reports whether a faster preset saves enough time.
-func (p Plan) probesScenes() bool { return p.Video.Speed() > slices.Index(spec.Presets, "veryfast") }
+func (s *SceneSearch) probesScenes() bool {
+	return s.plan.Video.Speed() > slices.Index(spec.Presets, "veryfast")
+}
 
 // probe returns the fast conversion of a scene.
-func (p Plan) probe(crf float64) spec.Request {
-	r := p.OneCRF(crf)
-	if p.probesScenes() {
+func (s *SceneSearch) probe(crf float64) spec.Request {
+	r := s.oneCRF(crf)
+	if s.probesScenes() {
 		r.Video.Preset, r.Video.KeepsTree = "ultrafast", true
 	}
 	return r
@@ -122,20 +118,20 @@ const (
 // Next returns the next encode of the current scene. final means that it has the real settings. ok is false if the best of those will do.
 func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	v := s.plan.Video
-	scale, target := v.sceneScale(), v.fidelity(v.Target)
+	scale, target := s.scale(), v.Quality().fidelity(v.Target)
 	usual := s.halving
-	probes := s.plan.probesScenes()
+	probes := s.probesScenes()
 	switch {
 	case s.probes == nil && s.finals == nil:
-		return s.plan.probe(scale.nearest(mean(s.crfs))), !probes, true
+		return s.probe(scale.nearest(mean(s.crfs))), !probes, true
 	case s.finals == nil:
 		aim := target + safety - mean(s.gains)
 		crf, _ := s.probes.solve(aim, usual)
 		crf, last := scale.nearest(crf), s.probes[len(s.probes)-1]
 		if len(s.probes) < maxProbes && math.Abs(last.log-aim) > farOff && crf != last.crf {
-			return s.plan.probe(crf), false, true
+			return s.probe(crf), false, true
 		}
-		return s.plan.OneCRF(crf), true, true
+		return s.oneCRF(crf), true, true
 	}
 	if s.probes != nil {
 		_, usual = s.probes.solve(target, usual)
@@ -154,14 +150,14 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	}
 	again := s.best.log < target || s.best.log > target+tolerated && crf > s.best.crf
 	tried := slices.ContainsFunc(s.finals, func(p point) bool { return p.crf == crf })
-	return s.plan.OneCRF(crf), true, again && !tried && len(s.finals) < maxFinals
+	return s.oneCRF(crf), true, again && !tried && len(s.finals) < maxFinals
 }
 
 // Add records the score of the encode from [SceneSearch.Next]. It reports whether that is the best final one so far:
 // the smallest that reaches the target, or else the closest.
 func (s *SceneSearch) Add(crf, score float64, final bool) (best bool) {
 	v := s.plan.Video
-	now, target := point{crf, v.fidelity(score)}, v.fidelity(v.Target)
+	now, target := point{crf, v.Quality().fidelity(score)}, v.Quality().fidelity(v.Target)
 	if !final {
 		s.probes = append(s.probes, now)
 		return false
@@ -183,8 +179,9 @@ func (s *SceneSearch) Finish(crf float64) {
 	s.crfs, s.probes, s.finals = append(s.crfs, crf), nil, nil
 }
 
-// sceneScale returns the CRFs that scenes may have.
-func (v Video) sceneScale() crfScale {
+// scale returns the CRFs that scenes may have.
+func (s *SceneSearch) scale() crfScale {
+	v := s.plan.Video
 	scale := v.crfScale()
 	if v.Codec.Name == spec.SVTAV1.Name {
 		scale.most = 57 // above it, release 4.1 changes its sequence header
@@ -200,11 +197,12 @@ func mean(values []float64) (sum float64) {
 }
 
 // SceneNotes returns a note that names the scenes which miss the target.
-func (p Plan) SceneNotes(scenes []Scene) []note.Note {
+func (q Quality) SceneNotes(scenes []Scene) []note.Note {
 	const mostNamed = 10
 	var times []string
 	for _, s := range scenes {
-		if at := int(s.Start); s.Score < p.Video.Target {
+		if s.Score < q.target {
+			at := int(s.Start)
 			times = append(times, fmt.Sprintf("%d:%02d:%02d", at/3600, at/60%60, at%60))
 		}
 	}
@@ -216,7 +214,7 @@ func (p Plan) SceneNotes(scenes []Scene) []note.Note {
 		times = append(times[:mostNamed], "…")
 	}
 	notes := []note.Note{note.ScenesBelowTarget.With(strconv.Itoa(missed), strconv.Itoa(len(scenes)), strings.Join(times, ", "))}
-	if p.Video.MaxBitrate != 0 {
+	if q.capped {
 		notes = append(notes, note.CeilingLowersScore.With())
 	}
 	return notes

@@ -31,7 +31,7 @@ func TestScenesCoverTheSegmentAndAreLongEnough(t *testing.T) {
 		}
 		slices.Sort(changes)
 		from := part.From
-		for _, scene := range p.Scenes(x, part, changes) {
+		for _, scene := range p.Timeline(x).Scenes(part, changes) {
 			if scene.From != from || SecondsOf(x, scene) < minSceneSeconds || scene.To-scene.From > 2*p.Video.KeyInterval() {
 				t.Fatalf("got %+v after frame %d of %+v with the changes %v", scene, from, part, changes)
 			}
@@ -49,7 +49,7 @@ func TestSceneSearchReachesTheTargetWithFewEncodes(t *testing.T) {
 		const scenes = 500
 		random := rand.New(rand.NewPCG(1, 2))
 		p, _ := perScene(o)
-		search, missed, wasted, finals := p.NewSceneSearch(), 0, 0, 0
+		search, missed, wasted, finals := NewSceneSearch(p), 0, 0, 0
 		for range scenes {
 			right, halving, gain := 15+20*random.Float64(), search.halving*(0.7+0.7*random.Float64()), 0.3+0.3*random.Float64()
 			kept, keptScore := 0.0, 0.0
@@ -68,7 +68,7 @@ func TestSceneSearchReachesTheTargetWithFewEncodes(t *testing.T) {
 				wasted++
 			}
 		}
-		if most := map[bool]float64{true: 1.3, false: 2.2}[p.probesScenes()]; missed+wasted > scenes/100 || float64(finals) > most*scenes {
+		if most := map[bool]float64{true: 1.3, false: 2.2}[search.probesScenes()]; missed+wasted > scenes/100 || float64(finals) > most*scenes {
 			t.Errorf("%+v: %d of %d scenes miss the target and %d are twice as good, after %d full encodes", o, missed, scenes, wasted, finals)
 		}
 	}
@@ -76,7 +76,7 @@ func TestSceneSearchReachesTheTargetWithFewEncodes(t *testing.T) {
 
 func TestSceneSearchKeepsTheClosestIfNoneReachesTheTarget(t *testing.T) {
 	p, _ := perScene(spec.Options{})
-	search, kept, lowest := p.NewSceneSearch(), 0.0, 99.0
+	search, kept, lowest := NewSceneSearch(p), 0.0, 99.0
 	for r, final, ok := search.Next(); ok; r, final, ok = search.Next() {
 		if search.Add(r.Video.CRF, 0.97-r.Video.CRF/1000, final) {
 			kept = r.Video.CRF
@@ -85,7 +85,7 @@ func TestSceneSearchKeepsTheClosestIfNoneReachesTheTarget(t *testing.T) {
 			lowest = min(lowest, r.Video.CRF)
 		}
 	}
-	got := note.Texts(p.SceneNotes([]Scene{{Score: 0.98}, {Start: 3725.5, Score: 0.969}}))
+	got := note.Texts(p.Video.Quality().SceneNotes([]Scene{{Score: 0.98}, {Start: 3725.5, Score: 0.969}}))
 	if kept != lowest || len(got) != 1 || !plantest.IsReason(got[0], "1:02:05") {
 		t.Errorf("kept the CRF %v instead of %v, with the notes %q", kept, lowest, got)
 	}
@@ -93,7 +93,7 @@ func TestSceneSearchKeepsTheClosestIfNoneReachesTheTarget(t *testing.T) {
 
 func TestScenesThatAreBlackHardlyRaiseTheXPSNR(t *testing.T) {
 	v := Video{VideoSettings: spec.VideoSettings{Metric: ffmpeg.XPSNR}}
-	if got := v.Total([]Measurement{{Frames: 10, Score: 30}, {Frames: 10, Score: ffmpeg.MaxScore}}).Score; math.Abs(got-36.02) > 0.01 {
+	if got := v.Quality().Total([]Measurement{{Frames: 10, Score: 30}, {Frames: 10, Score: ffmpeg.MaxScore}}).Score; math.Abs(got-36.02) > 0.01 {
 		t.Errorf("got %v, want that of half the error", got)
 	}
 }

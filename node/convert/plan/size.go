@@ -12,6 +12,13 @@ import (
 // sizeMargin is the share of the target size kept free, because encoders meet a bitrate only roughly.
 const sizeMargin = 0.01
 
+// A Size predicts the bytes of an output, and corrects the bitrate of one that has missed its requested size.
+// Its methods are pure.
+type Size struct{ plan Plan }
+
+// Size returns what is known about the size of the output.
+func (p Plan) Size() Size { return Size{plan: p} }
+
 // fitSize chooses the bitrates that fill the requested size.
 func fitSize(p Plan) (video, audio int, err error) {
 	seconds := p.Duration()
@@ -108,7 +115,8 @@ func totalAudioBitrate(p Plan) (sum int) {
 
 // Smaller lowers the bitrate by the output's excess size plus a margin. It reports false if it
 // cannot go lower.
-func (p Plan) Smaller(bytes int64) (Plan, bool) {
+func (s Size) Smaller(bytes int64) (Plan, bool) {
+	p := s.plan
 	over := float64(bytes-p.SizeLimit()) + sizeMargin*float64(p.SizeLimit())
 	less := int(math.Ceil(over * 8 / p.Duration()))
 	if p.Video.Codec.Name == spec.SVTAV1.Name {
@@ -127,7 +135,8 @@ func (p Plan) Smaller(bytes int64) (Plan, bool) {
 // Larger raises the bitrate of audio that came out well below the requested size, since Vorbis and
 // AAC only aim at theirs. It reports false if that is unnecessary or impossible. Videos are slow
 // and come close, so they are not encoded again, except by SVT-AV1.
-func (p Plan) Larger(bytes int64) (Plan, bool) {
+func (s Size) Larger(bytes int64) (Plan, bool) {
+	p := s.plan
 	share := float64(bytes) / float64(p.SizeLimit())
 	if p.Video.Codec.Name == spec.SVTAV1.Name && p.Video.Bitrate != 0 && share <= 0.9 {
 		p.Video.Bitrate = scaledVideoBitrate(p, bytes)

@@ -18,9 +18,10 @@ func (p Plan) ReadsExtract() bool {
 		!p.IsTrimmed() && !p.Input.IsSpliced() && !slices.ContainsFunc(p.Tracks.Subtitles(), Track.IsCaptions)
 }
 
-// ExtractBytes returns a generous estimate of the size of that extract. That of a damaged or unusual
-// file may be as large as the file.
-func (p Plan) ExtractBytes() int64 {
+// Extract returns a generous estimate of the size of the extract; see [Plan.ReadsExtract].
+// That of a damaged or unusual file may be as large as the file.
+func (s Size) Extract() int64 {
+	p := s.plan
 	const (
 		head        = media.VideoProbeBytes + 32<<20 // what FFmpeg probes, chapters and tags
 		attachment  = 32 << 20
@@ -28,14 +29,14 @@ func (p Plan) ExtractBytes() int64 {
 		bitmapsRate = 200_000
 	)
 	bytes := float64(head)
-	for _, s := range p.Input.Streams {
+	for _, track := range p.Input.Streams {
 		switch {
-		case s.Cover || s.Type == "attachment":
+		case track.Cover || track.Type == "attachment":
 			bytes += attachment
-		case s.Type == "video":
+		case track.Type == "video":
 			bytes += videoRate / 8 * p.Input.Duration
-		case s.Type == "audio":
-			bytes += highestBitrate(s) / 8 * p.Input.Duration
+		case track.Type == "audio":
+			bytes += highestBitrate(track) / 8 * p.Input.Duration
 		default:
 			bytes += bitmapsRate / 8 * p.Input.Duration
 		}
@@ -76,23 +77,23 @@ const (
 )
 
 // SoundPieces divides the encoded audio into pieces, in the order of tracks and time. It returns nil if one task should encode
-// all of it, because that is not what the mesh waits for. rate and slots are as for [Plan.Split], and following is the result of
-// [Plan.SoundFollowsUpload]. It is pure.
-func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiece {
-	sounds := p.PiecedSounds(p.Tracks)
+// all of it, because that is not what the mesh waits for. following is the result of [Splitter.SoundFollowsUpload].
+func (s Splitter) SoundPieces(following bool) []SoundPiece {
+	p := s.plan
+	sounds := p.Audio.PiecedSounds(p.Tracks)
 	if !p.AllowsSoundPieces() || len(sounds) == 0 || len(sounds) > maxTracksInPiece {
 		return nil
 	}
-	all, serial := splitter{slots: slots}.allSlots(), 0.0
+	all, serial := s.allSlots(), 0.0
 	for _, sound := range sounds {
-		serial += p.soundWork(sound).pieceCost(1)
+		serial += soundWorkOf(p, sound).pieceCost(1)
 	}
-	meshTime := (costOf(p, rate).film + serial) / float64(all)
+	meshTime := (costOf(p, s.rate).film + serial) / float64(all)
 	spare := meshTime
-	if len(slots) > 1 { // segments start during the upload, and audio after it
+	if len(s.slots) > 1 { // segments start during the upload, and audio after it
 		spare /= 2
 	}
-	if serial < minSoundsCost || serial <= spare && !following {
+	if serial < minSoundsCost || (serial <= spare && !following) {
 		return nil
 	}
 	most := min(maxSoundPieces, all)
@@ -102,8 +103,8 @@ func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiec
 	most = max(1, min(maxTrackPieces, most/len(sounds)))
 	var pieces []SoundPiece
 	for _, sound := range sounds {
-		w, n := p.soundWork(sound), 1
-		for n < most && w.pieceCost(n) > meshTime/soundShare && w.pieceCost(n+1) >= minSoundCost && w.pieceCost(n+1) < (1-leastGain)*w.pieceCost(n) {
+		w, n := soundWorkOf(p, sound), 1
+		for n < most && w.pieceCost(n) > meshTime/soundShare && w.gainsByAnother(n) {
 			n++
 		}
 		pieces = append(pieces, w.pieces(sound.Index, n)...)
@@ -115,26 +116,26 @@ func (p Plan) SoundPieces(rate float64, slots []int, following bool) []SoundPiec
 }
 
 // SoundFollowsUpload reports whether the machine that receives a film should encode its audio while it arrives. It has
-// so many slots, and slots are those of all machines. A weak one would delay the others. It is pure.
-func (p Plan) SoundFollowsUpload(receiver int, slots []int) bool {
-	if receiver == 0 || len(p.Tracks.EncodedSounds()) > MaxFollowers {
+// so many slots. A weak one would delay the others.
+func (s Splitter) SoundFollowsUpload(receiver int) bool {
+	if receiver == 0 || len(s.plan.Tracks.EncodedSounds()) > MaxFollowers {
 		return false
 	}
-	return receiver >= ampleSlots || !slices.ContainsFunc(slots, func(n int) bool { return n > 2*receiver })
+	return receiver >= ampleSlots || !slices.ContainsFunc(s.slots, func(n int) bool { return n > 2*receiver })
 }
 
 // AllowsSoundPieces reports whether the encoded audio tracks can be joined from pieces.
 func (p Plan) AllowsSoundPieces() bool {
-	inAAC := len(p.PiecedSounds(p.Tracks)) > 0 || p.Audio.listed == nil && p.Audio.Codec.Encoder == spec.AAC.Encoder
+	inAAC := len(p.Audio.PiecedSounds(p.Tracks)) > 0 || p.Audio.listed == nil && p.Audio.Codec.Encoder == spec.AAC.Encoder
 	return p.ReadsExtract() && inAAC && (p.Format.Container == media.MOV || p.Format.Container == media.Matroska) &&
-		p.SizeMB == 0 && !p.MeasuresLoudness(p.Tracks) && p.RecordingEnd() == 0 && len(p.Findings.Mended) == 0 &&
+		p.SizeMB == 0 && !p.Audio.MeasuresLoudness(p.Tracks) && p.RecordingEnd() == 0 && len(p.Findings.Mended) == 0 &&
 		!slices.ContainsFunc(p.Tracks.Sounds(), func(sound media.Stream) bool { return sound.Merged > 0 })
 }
 
 // PiecedSounds returns the audio tracks that may be encoded in pieces: those in AAC, and one for each source.
-func (p Plan) PiecedSounds(t Tracks) (sounds []media.Stream) {
+func (a Audio) PiecedSounds(t Tracks) (sounds []media.Stream) {
 	for _, sound := range t.EncodedSounds() {
-		if p.Audio.For(sound).Codec.Encoder == spec.AAC.Encoder && !slices.ContainsFunc(sounds, func(s media.Stream) bool { return s.Index == sound.Index }) {
+		if a.For(sound).Codec.Encoder == spec.AAC.Encoder && !slices.ContainsFunc(sounds, func(s media.Stream) bool { return s.Index == sound.Index }) {
 			sounds = append(sounds, sound)
 		}
 	}
@@ -142,11 +143,12 @@ func (p Plan) PiecedSounds(t Tracks) (sounds []media.Stream) {
 }
 
 // RestCostWithPieces returns the expected CPU seconds of [encode.Encoder.Audio] if it joins pieces.
-func (p Plan) RestCostWithPieces() float64 {
+func (s Splitter) RestCostWithPieces() float64 {
 	const perTrack = 0.001 // CPU seconds to copy and check a second of audio
+	p := s.plan
 	cost := StartCost + perTrack*p.Input.Duration*float64(len(p.Tracks.Sounds()))
 	for _, sound := range p.Tracks.EncodedSounds() {
-		if !slices.Contains(p.PiecedSounds(p.Tracks), sound) {
+		if !slices.Contains(p.Audio.PiecedSounds(p.Tracks), sound) {
 			cost += encodeCost(p, sound)
 		}
 	}
@@ -162,7 +164,7 @@ type soundWork struct {
 // decodeRates maps a codec to the CPU seconds that decoding and filtering a second of 5.1 at 48 kHz takes.
 var decodeRates = map[string]float64{"ac3": 0.002, "dts": 0.005, "truehd": 0.022, "mlp": 0.022}
 
-func (p Plan) soundWork(sound media.Stream) soundWork {
+func soundWorkOf(p Plan, sound media.Stream) soundWork {
 	const usualRate, losslessDTS, highestRate = 0.003, 0.015, 96_000
 	seconds, decode := float64(millis(p, sound))/1000, cmp.Or(decodeRates[sound.Codec], usualRate)
 	if sound.Profile == "DTS-HD MA" {
@@ -187,6 +189,11 @@ func (w soundWork) pieceCost(n int) float64 {
 		return StartCost
 	}
 	return StartCost + w.decode/w.reach(n)
+}
+
+// gainsByAnother reports whether one piece more than n is worth its start.
+func (w soundWork) gainsByAnother(n int) bool {
+	return w.pieceCost(n+1) >= minSoundCost && w.pieceCost(n+1) < (1-leastGain)*w.pieceCost(n)
 }
 
 func (w soundWork) pieces(track, n int) []SoundPiece {

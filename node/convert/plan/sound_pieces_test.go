@@ -47,7 +47,7 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 	} {
 		row.o.Copy = spec.CopyNever
 		p := New(spectest.To(row.format, row.o), row.info)
-		pieces := p.SoundPieces(0, slices.Repeat([]int{row.slots}, row.machines), false)
+		pieces := p.Splitter(0, slices.Repeat([]int{row.slots}, row.machines)).SoundPieces(false)
 		if len(pieces) != row.want {
 			t.Errorf("%s: got %d pieces, want %d: %v", row.name, len(pieces), row.want, pieces)
 		}
@@ -62,7 +62,7 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 			t.Errorf("%s: got the last piece %+v, want one without an end", row.name, last)
 		}
 	}
-	if got := New(spectest.To("mp4", spec.Options{}), film).RestCostWithPieces(); got > 30 {
+	if got := New(spectest.To("mp4", spec.Options{}), film).Splitter(0, nil).RestCostWithPieces(); got > 30 {
 		t.Errorf("got %.0f s for the rest, want at most 30", got)
 	}
 }
@@ -71,7 +71,7 @@ func TestExtractIsReadUnlessTheVideoIsNeeded(t *testing.T) {
 	film, captioned := remux(7200, "ac3", "ac3", "ac3"), remux(7200, "ac3")
 	captioned.Streams[0].ClosedCaptions = true
 	p := New(spectest.To("mp4", spec.Options{}), film)
-	if got, audio := p.ExtractBytes(), int64(3*640_000/8*7200); !p.ReadsExtract() || got < audio || got > film.Size/4 {
+	if got, audio := p.Size().Extract(), int64(3*640_000/8*7200); !p.ReadsExtract() || got < audio || got > film.Size/4 {
 		t.Errorf("got %t and %d bytes, want an extract with room for %d", p.ReadsExtract(), got, audio)
 	}
 	if New(spectest.To("webm", spec.Options{}), captioned).ReadsExtract() || New(spectest.To("mp4", spec.Options{To: 60}), film).ReadsExtract() {
@@ -86,12 +86,12 @@ func TestSoundFollowsTheUploadUnlessItsReceiverIsWeak(t *testing.T) {
 		slots    []int
 		want     bool
 	}{{16, []int{16}, true}, {2, []int{2, 4}, true}, {8, []int{8, 64}, true}, {4, []int{4, 16}, false}, {0, nil, false}} {
-		if got := p.SoundFollowsUpload(row.receiver, row.slots); got != row.want {
+		if got := p.Splitter(0, row.slots).SoundFollowsUpload(row.receiver); got != row.want {
 			t.Errorf("%+v: got %t", row, got)
 		}
 	}
 	for machines, want := range map[int]int{1: 3, 32: MaxFollowers} {
-		if got := p.SoundPieces(0, slices.Repeat([]int{16}, machines), true); len(got) < want || len(got) > MaxFollowers {
+		if got := p.Splitter(0, slices.Repeat([]int{16}, machines)).SoundPieces(true); len(got) < want || len(got) > MaxFollowers {
 			t.Errorf("%d machines: got %d pieces, want %d to %d", machines, len(got), want, MaxFollowers)
 		}
 	}

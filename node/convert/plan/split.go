@@ -45,27 +45,22 @@ const (
 	behindKey = 0.1 // share of a segment's cost allowed for decoding frames before it
 )
 
-// Split decides whether and where to cut a video conversion into segments. It is pure. rate is what
-// the mesh has learned for this [spec.Request.CostClass], or 0 if unknown. slots is the number of
-// concurrent tasks of each machine, or empty if unknown. The error is [ffmpeg.ErrUnfit].
-func (p Plan) Split(x media.Index, rate float64, slots []int) (Cuts, error) {
-	return splitter{index: x, plan: p, slots: slots}.split(rate)
-}
-
-// SplitArriving is like [Plan.Split] for a film that is being uploaded. Its first segments are short, so that every
+// SplitArriving is like [Splitter.Split] for a film that is being uploaded. Its first segments are short, so that every
 // machine soon has one.
-func (p Plan) SplitArriving(x media.Index, rate float64, slots []int) (Cuts, error) {
-	return splitter{index: x, plan: p, slots: slots, arriving: true}.split(rate)
+func (s Splitter) SplitArriving(x media.Index) (Cuts, error) {
+	s.arriving = true
+	return s.Split(x)
 }
 
-func (s splitter) split(rate float64) (Cuts, error) {
+// Split decides whether and where to cut a video conversion into segments. The error is [ffmpeg.ErrUnfit].
+func (s Splitter) Split(x media.Index) (Cuts, error) {
 	p := s.plan
 	if err := p.Format.Fits(p.Input); err != nil {
 		return Cuts{}, err
 	}
-	s.cost = costOf(p, rate)
+	s.index, s.cost = x, costOf(p, s.rate)
 	if from, to := s.frames(); to > from && s.cost.film > 0 {
-		s.cost.film = float64(to-from) * p.Video.framesPerInput() * float64(p.Video.Pixels()) * rateOf(p, rate) / 1e9
+		s.cost.film = float64(to-from) * p.Video.framesPerInput() * float64(p.Video.Pixels()) * rateOf(p, s.rate) / 1e9
 	}
 	cuts := Cuts{Cost: s.cost.all()}
 	if p.Format.Kind == media.Audio {
@@ -90,20 +85,20 @@ func (s splitter) split(rate float64) (Cuts, error) {
 }
 
 // packets estimates the number of packets in the output.
-func (s splitter) packets() float64 {
+func (s Splitter) packets() float64 {
 	const second = 50 // packets per second of typical audio
 	from, to := s.frames()
 	return float64(to-from) + second*s.plan.Trimmed(s.plan.Input.Duration)*float64(len(s.plan.Tracks.Sounds()))
 }
 
 // frames returns the range of frames that is converted.
-func (s splitter) frames() (from, to int) {
+func (s Splitter) frames() (from, to int) {
 	t := s.plan.Timeline(s.index)
 	return t.From, t.To
 }
 
 // longEnough reports whether a range of frames makes a segment.
-func (s splitter) longEnough(from, to int) bool {
+func (s Splitter) longEnough(from, to int) bool {
 	if to-from < MinSegmentFrames || s.index.Loose && to-from < media.LooseMargin {
 		return false
 	}
@@ -114,7 +109,7 @@ func (s splitter) longEnough(from, to int) bool {
 }
 
 // segments cuts the video into segments; see [minSegmentCost].
-func (s splitter) segments() []media.Segment {
+func (s Splitter) segments() []media.Segment {
 	first, all := s.frames()
 	each := s.cost.film / float64(all-first)
 	natural := s.naturalCuts()
@@ -138,7 +133,7 @@ func (s splitter) segments() []media.Segment {
 
 // endAfter returns the end of a segment that should have wish frames of each CPU seconds, and whether
 // that adds no keyframe.
-func (s splitter) endAfter(from int, wish, each float64, natural naturalCuts) (end int, free bool) {
+func (s Splitter) endAfter(from int, wish, each float64, natural naturalCuts) (end int, free bool) {
 	_, all := s.frames()
 	if float64(all-from) <= 1.5*wish {
 		return all, true
@@ -155,7 +150,7 @@ func (s splitter) endAfter(from int, wish, each float64, natural naturalCuts) (e
 }
 
 // allSlots returns how many segments are encoded at the same time.
-func (s splitter) allSlots() int {
+func (s Splitter) allSlots() int {
 	slots := 0
 	for _, n := range s.slots {
 		slots += n
@@ -164,12 +159,12 @@ func (s splitter) allSlots() int {
 }
 
 // decoding returns the CPU seconds needed to decode a frame.
-func (s splitter) decoding() float64 {
+func (s Splitter) decoding() float64 {
 	return float64(max(1, s.plan.Video.Source.Width*s.plan.Video.Source.Height)) * DecodeCost
 }
 
 // targetCost returns the target CPU seconds of the next segment, given the remaining cost.
-func (s splitter) targetCost(left float64) float64 {
+func (s Splitter) targetCost(left float64) float64 {
 	slots, parts := s.allSlots(), mixed
 	if s.alone() {
 		parts = alike
@@ -187,7 +182,7 @@ func (s splitter) targetCost(left float64) float64 {
 // cut returns the end of a segment that starts at from and should have wish frames. It prefers a
 // nearby keyframe, then any frame at most lead frames after a keyframe, then the nearest keyframe.
 // The result may be the end of the video.
-func (s splitter) cut(from int, wish, lead float64) int {
+func (s Splitter) cut(from int, wish, lead float64) int {
 	keys := s.index.Keys
 	_, all := s.frames()
 	end := from + max(MinSegmentFrames, s.fewestFrames, int(wish))
@@ -223,13 +218,13 @@ func (s splitter) cut(from int, wish, lead float64) int {
 }
 
 // mayEnd reports whether a segment that starts at from may end at a frame, if the video ends at all.
-func (s splitter) mayEnd(from, at, all int) bool {
+func (s Splitter) mayEnd(from, at, all int) bool {
 	return at < all && at-from >= s.fewestFrames && s.longEnough(from, at) && s.longEnough(at, all) && s.fitsAround(at)
 }
 
-// fitsAround is like [splitter.fits] for the frames that are encoded. A new frame rate is constant, and
+// fitsAround is like [Splitter.fits] for the frames that are encoded. A new frame rate is constant, and
 // a loose index places a pause only roughly.
-func (s splitter) fitsAround(picture int) bool {
+func (s Splitter) fitsAround(picture int) bool {
 	reach := 0
 	if s.index.Loose {
 		reach = media.LooseMargin / 2
@@ -246,7 +241,7 @@ func (s splitter) fitsAround(picture int) bool {
 // a reorder delay of d frames, a segment's first decoding time lies as far before its first frame
 // as frame d lies after it, and its last decoding time is that of the d-th frame before the last.
 // At a constant frame rate they are always in order.
-func (s splitter) fits(picture int) bool {
+func (s Splitter) fits(picture int) bool {
 	const slack = 2000 // microseconds, for containers that count milliseconds
 	p := s.index.Pictures
 	for d := 1; d <= s.plan.Video.reorder(); d++ {

@@ -42,7 +42,7 @@ func TestSplitKeepsDecodingTimesInOrder(t *testing.T) {
 		for at, ms := range row.pauses {
 			plantest.PauseBefore(x, 50+at, ms)
 		}
-		if got := (splitter{index: x, plan: New(spectest.To(row.format, spec.Options{VideoCodec: row.codec}), info)}).fits(50); got != row.want {
+		if got := (Splitter{index: x, plan: New(spectest.To(row.format, spec.Options{VideoCodec: row.codec}), info)}).fits(50); got != row.want {
 			t.Errorf("%s: got %t, want %t", row.name, got, row.want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestSplitChoosesTheEndOfASegment(t *testing.T) {
 		for _, at := range row.unfit {
 			plantest.PauseBefore(x, at+1, 99)
 		}
-		if got := (splitter{index: x, plan: New(spectest.To("mp4", spec.Options{}), info)}).cut(100, row.wish, row.lead); got != row.want {
+		if got := (Splitter{index: x, plan: New(spectest.To("mp4", spec.Options{}), info)}).cut(100, row.wish, row.lead); got != row.want {
 			t.Errorf("%s: got frame %d, want %d", row.name, got, row.want)
 		}
 	}
@@ -101,7 +101,7 @@ func TestSplitSizesSegmentsByTheWorkThatIsLeft(t *testing.T) {
 		{"the last segments grow to four seconds", nil, 1500, 5, 4},
 		{"all segments fit into one log entry", []int{1000}, 5000, 5000, 10},
 	} {
-		if got := (splitter{slots: row.slots, cost: cost{film: row.all, rest: 7}}).targetCost(row.left); !mediatest.Near(got, row.want, 1e-9) {
+		if got := (Splitter{slots: row.slots, cost: cost{film: row.all, rest: 7}}).targetCost(row.left); !mediatest.Near(got, row.want, 1e-9) {
 			t.Errorf("%s: got %v s, want %v s", row.name, got, row.want)
 		}
 	}
@@ -127,8 +127,8 @@ func TestSplitGivesUpIfOneSegmentHasMostOfTheWork(t *testing.T) {
 func TestSplitOfAnArrivingFilmBeginsWithShortSegments(t *testing.T) {
 	info, x := plantest.Feature720(300)
 	p, rate, slots := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info), rateForCost(x, 900), []int{4, 4, 4}
-	usual, _ := p.Split(x, rate, slots)
-	got, err := p.SplitArriving(x, rate, slots)
+	usual, _ := p.Splitter(rate, slots).Split(x)
+	got, err := p.Splitter(rate, slots).SplitArriving(x)
 	if err != nil || len(got.Segments) < 12 || len(got.Segments) > len(usual.Segments)*5/4 {
 		t.Fatalf("got %d segments, %v, want little more than %d", len(got.Segments), err, len(usual.Segments))
 	}

@@ -20,7 +20,7 @@ const (
 
 // thriftyLength returns the fewest frames for a segment whose end adds a keyframe, when left of all frames
 // remain. It is 0 if longer segments would cost more time than they save bytes.
-func (s splitter) thriftyLength(left, all, interval int) float64 {
+func (s Splitter) thriftyLength(left, all, interval int) float64 {
 	switch {
 	case s.alone() || all < thriftyIntervals*interval*s.allSlots() || s.intervalCost > maxIntervalCost:
 		return 0
@@ -54,7 +54,7 @@ type naturalCuts struct {
 }
 
 // naturalCuts takes those keyframes of the input for scene changes that break its usual interval.
-func (s splitter) naturalCuts() naturalCuts {
+func (s Splitter) naturalCuts() naturalCuts {
 	keys := s.index.Keys
 	n := naturalCuts{interval: max(1, int(float64(s.plan.Video.KeyInterval())/s.plan.Video.framesPerInput()))}
 	if v := s.plan.Video; s.index.Loose || !v.PerScene && v.Codec.Name != spec.X264.Name && v.Codec.Name != spec.X265.Name { // the others mostly ignore scenes

@@ -13,7 +13,7 @@ func TestSplitAddsFewKeyframesToAFilm(t *testing.T) {
 	for codec, interval := range map[string]int{"libx264": 250, "libvpx-vp9": 128, "libsvtav1": 250} {
 		for _, cost := range []float64{3000, 30_000, 100_000} {
 			info, x := plantest.Feature720(3600)
-			cuts, err := New(spectest.To("mkv", spec.Options{VideoCodec: codec}), info).Split(x, rateForCost(x, cost), []int{2, 2})
+			cuts, err := New(spectest.To("mkv", spec.Options{VideoCodec: codec}), info).Splitter(rateForCost(x, cost), []int{2, 2}).Split(x)
 			if err != nil || cuts.Whole != "" {
 				t.Fatal(err, cuts.Whole)
 			}
@@ -32,7 +32,7 @@ func TestSplitPrefersSceneChanges(t *testing.T) {
 	info, x := plantest.Feature720(40)
 	x.Keys = keysAt(0, 50, 100, 130, 180, 229, 279, 300, 350)
 	s := spectest.To("mp4", spec.Options{})
-	cuts := splitter{index: x, plan: New(s, info)}.naturalCuts()
+	cuts := Splitter{index: x, plan: New(s, info)}.naturalCuts()
 	if !slices.Equal(cuts.scenes, []int{130, 300}) {
 		t.Fatalf("scenes start at %v, want 130 and 300", cuts.scenes)
 	}
@@ -47,7 +47,7 @@ func TestSplitAddsFewKeyframesOnManyMachines(t *testing.T) {
 	const interval = 250
 	for _, machines := range []int{2, 4, 16} {
 		info, x := plantest.Feature720(1200)
-		cuts, err := New(spectest.To("mp4", spec.Options{}), info).Split(x, rateForCost(x, 3000), slices.Repeat([]int{1}, machines))
+		cuts, err := New(spectest.To("mp4", spec.Options{}), info).Splitter(rateForCost(x, 3000), slices.Repeat([]int{1}, machines)).Split(x)
 		if err != nil || cuts.Whole != "" {
 			t.Fatal(err, cuts.Whole)
 		}

@@ -20,44 +20,56 @@ const minSplitCostAlone = 240.0
 // maxTimeBase is the finest unit of time that MPEG-4 video can hold.
 const maxTimeBase = 65535
 
-// splitter holds the inputs of the decision where to cut a conversion.
-type splitter struct {
+// A Splitter decides how a mesh shares a conversion: in segments of the video, and in pieces of the audio.
+// Its methods are pure.
+type Splitter struct {
 	index media.Index // zero while it is not known
 	plan  Plan
+	rate  float64
 	cost  cost
 	slots []int // tasks that each machine runs at once; none: unknown
 
-	arriving bool // see [Plan.SplitArriving]
+	arriving bool // see [Splitter.SplitArriving]
 
 	intervalCost float64 // CPU seconds from one keyframe of the output to the next
 	fewestFrames int     // of a segment, to stay within segmentLimit
 }
 
+// Splitter returns the splitter for a mesh. rate is what the mesh has learned for this [spec.Request.CostClass],
+// or 0 if unknown. slots is the number of concurrent tasks of each machine, or empty if unknown.
+func (p Plan) Splitter(rate float64, slots []int) Splitter {
+	return Splitter{plan: p, rate: rate, slots: slots}
+}
+
 // alone reports whether there is only one machine, with so few slots that an encoder's own threads
 // keep it busy.
-func (s splitter) alone() bool { return len(s.slots) == 1 && s.slots[0] <= 2 }
+func (s Splitter) alone() bool { return len(s.slots) == 1 && s.slots[0] <= 2 }
 
 // WhyUnsplit returns a message for users that says why a video is not cut, if that is known without
-// an [media.Index]. It returns "" if [Plan.Split] has to decide, and for audio, which is never
+// an [media.Index]. It returns "" if [Splitter.Split] has to decide, and for audio, which is never
 // cut. It is pure.
-func (p Plan) WhyUnsplit(rate float64, slots []int) string {
+func (s Splitter) WhyUnsplit() string {
+	p := s.plan
 	if p.Format.Kind == media.Audio || p.Format.Fits(p.Input) != nil {
 		return ""
 	}
-	return wholeBecause(splitter{plan: p, cost: costOf(p, rate), slots: slots}, earlyRules)
+	s.cost = costOf(p, s.rate)
+	return wholeBecause(s, earlyRules)
 }
 
-// WhyOlderNodesCannotSplit is like [Plan.WhyUnsplit] for what nodes of a format level cannot split.
-func (p Plan) WhyOlderNodesCannotSplit(level int) string {
-	from := p.Input.Container
-	needs9, needs10 := p.Video.FPS != 0 || p.IsTrimmed() || from.IsMPEG(), from.Uncuttable() != "" && !from.IsMPEG()
-	if p.Format.Kind == media.Video && (needs9 && level < 9 || needs10 && level < 10) {
+// WhyOlderNodesCannotSplit is like [Splitter.WhyUnsplit] for what nodes of a format level cannot split.
+func (s Splitter) WhyOlderNodesCannotSplit(level int) string {
+	p, from := s.plan, s.plan.Input.Container
+	needs9 := p.Video.FPS != 0 || p.IsTrimmed() || from.IsMPEG()
+	needs10 := from.Uncuttable() != "" && !from.IsMPEG()
+	tooOld := (needs9 && level < 9) || (needs10 && level < 10)
+	if p.Format.Kind == media.Video && tooOld {
 		return inOnePiece + "It can be split once all nodes are upgraded."
 	}
 	return ""
 }
 
-func wholeBecause(s splitter, rules []func(splitter) string) string {
+func wholeBecause(s Splitter, rules []func(Splitter) string) string {
 	for _, rule := range rules {
 		if why := rule(s); why != "" {
 			return why
@@ -68,8 +80,8 @@ func wholeBecause(s splitter, rules []func(splitter) string) string {
 
 // earlyRules return the reason not to cut a video, or "", without needing its index. The first
 // reason wins.
-var earlyRules = []func(splitter) string{
-	func(s splitter) string {
+var earlyRules = []func(Splitter) string{
+	func(s Splitter) string {
 		burned, burns := burnedTrack(s.plan)
 		switch p := s.plan; {
 		case s.plan.Tracks.Copied().Film:
@@ -95,13 +107,13 @@ var earlyRules = []func(splitter) string{
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		if !s.plan.Input.Container.CanSplit() {
 			return inOnePiece + s.plan.Input.Container.Uncuttable()
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		if s.plan.Video.PerScene { // only segments are encoded scene by scene
 			return ""
 		}
@@ -113,7 +125,7 @@ var earlyRules = []func(splitter) string{
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		// These encoders share their work among two threads without a loss; each
 		// segment costs a start.
 		threaded := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.VP9.Name, spec.SVTAV1.Name}, s.plan.Video.Codec.Name)
@@ -127,8 +139,8 @@ var earlyRules = []func(splitter) string{
 const inOnePiece = "The film is converted in one piece. "
 
 // indexRules are rules like [earlyRules] that need the index.
-var indexRules = []func(splitter) string{
-	func(s splitter) string {
+var indexRules = []func(Splitter) string{
+	func(s Splitter) string {
 		if !s.index.CanSplit() {
 			return inOnePiece + s.index.Unfit
 		}
@@ -138,24 +150,24 @@ var indexRules = []func(splitter) string{
 		if !s.longEnough(s.frames()) && s.plan.Windowed(s.index) {
 			return "The output has too few frames to split."
 		}
-		if len(s.index.MPEG.Jumps) > 0 && len(s.plan.Tracks.Sounds()) != CountAudioTracks(s.plan.Input) { // see [ffmpeg.Runner.followClock]
+		if len(s.index.MPEG.Jumps) > 0 && len(s.plan.Tracks.Sounds()) != CountAudioTracks(s.plan.Input) { // see [ffmpeg.indexing.followClock]
 			return inOnePiece + "Its clock jumps, and some audio tracks are left out."
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		if x := s.index; s.plan.Input.Container != media.MOV && (len(x.Keys) == 0 || x.Keys[0].Picture != 0) {
 			return inOnePiece + "Its first frames depend on frames that were cut off."
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		if s.plan.Video.Codec.Name == spec.MPEG4.Name && s.plan.Video.TimeBase(s.index).Den > maxTimeBase {
 			return "The video's time base is too fine for MPEG-4."
 		}
 		return ""
 	},
-	func(s splitter) string {
+	func(s Splitter) string {
 		if s.plan.Format.Container == media.AVI && s.plan.Video.FPS == 0 && !steady(s.index) {
 			return "AVI needs a constant frame rate, and this video's frame rate varies."
 		}

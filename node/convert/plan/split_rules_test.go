@@ -27,8 +27,8 @@ func TestSplitOnlyWhereItPays(t *testing.T) {
 	} {
 		c := spectest.To("mkv", spec.Options{VideoCodec: row.codec})
 		for seconds, want := range map[float64]bool{row.least - 0.01: false, row.least + 0.01: true} {
-			cuts, err := New(c, info).Split(x, rateForCost(x, seconds), row.slots)
-			early := New(c, info).WhyUnsplit(rateForCost(x, seconds), row.slots)
+			cuts, err := New(c, info).Splitter(rateForCost(x, seconds), row.slots).Split(x)
+			early := New(c, info).Splitter(rateForCost(x, seconds), row.slots).WhyUnsplit()
 			if err != nil || (cuts.Whole == "") != want || early != cuts.Whole {
 				t.Errorf("%+v, %v s: got %q (%q without an index), %v, want split: %t", row, seconds, cuts.Whole, early, err, want)
 			}
@@ -84,7 +84,7 @@ func TestSplitOnlyWhatCanBeJoinedExactly(t *testing.T) {
 		info, x := plantest.Feature720(60)
 		info.Container = row.from
 		row.change(&x)
-		cuts, err := New(row.to, info).Split(x, rateForCost(x, 300), nil)
+		cuts, err := New(row.to, info).Splitter(rateForCost(x, 300), nil).Split(x)
 		if err != nil || !plantest.IsReason(cuts.Whole, row.want) || (len(cuts.Segments) > 1) != (row.want == "") {
 			t.Errorf("%s: got %d segments, %q, %v, want %q", row.name, len(cuts.Segments), cuts.Whole, err, row.want)
 		}
@@ -96,7 +96,7 @@ func TestSplitLeavesASilentMP4WithACoverAndChaptersWhole(t *testing.T) {
 	info.Streams = []media.Stream{info.Streams[0], {Index: 1, Type: "video", Codec: "mjpeg", Width: 64, Height: 64, Cover: true}}
 	for chapters, want := range map[int]string{0: "", 2: "a cover and chapters"} {
 		info.Chapters = chapters
-		if why := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info).WhyUnsplit(1e9, nil); !plantest.IsReason(why, want) {
+		if why := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info).Splitter(1e9, nil).WhyUnsplit(); !plantest.IsReason(why, want) {
 			t.Errorf("%d chapters: got %q, want %q", chapters, why, want)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 func split(t *testing.T, info media.Info, x media.Index, format string, o spec.Options, rate float64) Cuts {
 	t.Helper()
-	cuts, err := New(spectest.To(format, o), info).Split(x, rate, nil)
+	cuts, err := New(spectest.To(format, o), info).Splitter(rate, nil).Split(x)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestFilmsAreCutByCost(t *testing.T) {
 		{"a heavy film of two hours", 7200, "webm", 0, nil, 300, 450, 2000},
 	} {
 		info, x := plantest.Feature720(row.seconds)
-		cuts, err := New(spectest.To(row.format, spec.Options{}), info).Split(x, row.rate, row.slots)
+		cuts, err := New(spectest.To(row.format, spec.Options{}), info).Splitter(row.rate, row.slots).Split(x)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -93,7 +93,7 @@ func TestPlanKeepsAClipWholeOnOneMachine(t *testing.T) {
 		{"webm", 20, []int{2}, true}, {"webm", 20, []int{8}, false}, {"webm", 60, []int{2}, false},
 	} {
 		info, x := plantest.Feature720(row.seconds)
-		if cuts, err := New(spectest.To(row.format, spec.Options{}), info).Split(x, 0, row.slots); err != nil || (cuts.Whole != "") != row.whole {
+		if cuts, err := New(spectest.To(row.format, spec.Options{}), info).Splitter(0, row.slots).Split(x); err != nil || (cuts.Whole != "") != row.whole {
 			t.Errorf("%+v: %q, %v", row, cuts.Whole, err)
 		}
 	}
@@ -151,7 +151,7 @@ func TestPlanSaysWhyAFileStaysWhole(t *testing.T) {
 	if cuts, want := split(t, long, frames, "mp4", spec.Options{VideoCodec: "mpeg4"}, 0), "too fine"; !strings.Contains(cuts.Whole, want) {
 		t.Errorf("MPEG-4 video at 90 kHz: %q, want %q in it", cuts.Whole, want)
 	}
-	if _, err := New(spectest.To("mp4", spec.Options{}), media.Info{Streams: info.Streams[1:]}).Split(x, 0, nil); !errors.Is(err, ffmpeg.ErrUnfit) {
+	if _, err := New(spectest.To("mp4", spec.Options{}), media.Info{Streams: info.Streams[1:]}).Splitter(0, nil).Split(x); !errors.Is(err, ffmpeg.ErrUnfit) {
 		t.Errorf("a film from sound: %v, want %v", err, ffmpeg.ErrUnfit)
 	}
 }
@@ -213,7 +213,7 @@ func TestReasonsThatNeedNoIndex(t *testing.T) {
 		{"another size of picture", info, "mp4", spec.Options{Resolution: "480p", Channels: 2, Loudness: -16}, 0, ""},
 		{"sound", info, "mp3", spec.Options{}, 0, ""},
 	} {
-		if got := New(spectest.To(row.format, row.o), row.info).WhyUnsplit(row.rate, nil); (got == "") != (row.why == "") || !strings.Contains(got, row.why) {
+		if got := New(spectest.To(row.format, row.o), row.info).Splitter(row.rate, nil).WhyUnsplit(); (got == "") != (row.why == "") || !strings.Contains(got, row.why) {
 			t.Errorf("%s: %q, want %q", row.name, got, row.why)
 		}
 		if cuts := split(t, row.info, x, row.format, row.o, row.rate); row.why != "" && !strings.Contains(cuts.Whole, row.why) {

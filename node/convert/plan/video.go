@@ -17,7 +17,7 @@ type Video struct {
 	Out                Frame        // what leaves the filters
 
 	MatrixMayChange bool // the colour matrix of the source may change midway, as in broadcasts
-	StretchesText   bool // see [Video.IsStoredShape]
+	StretchesText   bool // see [Overlay.IsStoredShape]
 	InSegments      bool // it is encoded in parts that are joined
 	inScenes        bool // like PerScene, but also for the conversion of one scene
 	dropsCaptions   bool
@@ -40,7 +40,7 @@ func planVideo(p Plan) Video {
 	if v.MaxFPS != 0 && !v.copied {
 		v.FPS = v.limitedRate()
 	}
-	if v.undoesTelecine() {
+	if v.Fields().undoesTelecine() {
 		v.FPS, v.firstFrame = cmp.Or(v.FPS, filmRate), v.Source.Start-p.Input.StartTime()
 		if !p.Input.Container.IsMPEG() {
 			v.firstFrame -= p.From

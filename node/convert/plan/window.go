@@ -23,10 +23,13 @@ type Timeline struct {
 	Base     media.Rational // seconds per tick of the encoder
 	Skip     int64          // ticks of the encoder that are dropped after the filters
 	From, To int            // the frames in the requested range; to is exclusive
+
+	plan Plan
 }
 
+// Timeline returns where the frames of an index are in the output.
 func (p Plan) Timeline(x media.Index) Timeline {
-	t := Timeline{Index: x, Zero: x.FileStart + ffmpeg.Micros(p.From), Base: p.Video.TimeBase(x), To: len(x.Pictures)}
+	t := Timeline{Index: x, Zero: x.FileStart + ffmpeg.Micros(p.From), Base: p.Video.TimeBase(x), To: len(x.Pictures), plan: p}
 	if t.To == 0 {
 		return t
 	}
@@ -98,7 +101,8 @@ func (t Timeline) Start(s media.Segment) int64 {
 }
 
 // Decoded returns the frames that must be decoded to encode a segment.
-func (p Plan) Decoded(x media.Index, part media.Segment) media.Segment {
+func (t Timeline) Decoded(part media.Segment) media.Segment {
+	p, x := t.plan, t.Index
 	if p.Video.FPS != 0 && part.To >= 0 && part.To < len(x.Pictures) { // the filter holds a frame until it has a later one
 		end := x.Micros(part.To) + ffmpeg.Micros(2/p.Video.FPS)
 		part.To = sort.Search(len(x.Pictures), func(i int) bool { return x.Micros(i) > end })
@@ -107,20 +111,20 @@ func (p Plan) Decoded(x media.Index, part media.Segment) media.Segment {
 		key, _ := x.KeyAt(part.From)
 		part.From, part.To = max(0, key.Picture-longLeadIn), min(len(x.Pictures), part.To+longLeadIn)
 	}
-	return x.Around(p.Input, p.Video.withNeighbours(x, p.Video.withLead(x, part)))
+	return x.Around(p.Input, p.Video.Fields().withNeighbours(x, p.Video.withLead(x, part)))
 }
 
 // longLeadIn is more frames than usual encoders take to refresh the whole picture.
 const longLeadIn = 600
 
 // SegmentSpans returns the bytes of the input that [encode.Encoder.Segment] reads.
-func (p Plan) SegmentSpans(x media.Index, part media.Segment) []media.Span {
+func (t Timeline) SegmentSpans(part media.Segment) []media.Span {
 	const queued = 16 // frames in FFmpeg's queues and threads when it sees the end; those of a 4K film are many megabytes
-	part = p.Decoded(x, part)
-	if !p.Input.Container.IsMPEG() {
+	part = t.Decoded(part)
+	if !t.plan.Input.Container.IsMPEG() {
 		part.To += queued
 	}
-	return x.Needs(part)
+	return t.Index.Needs(part)
 }
 
 // SecondsOf returns the duration of a segment without its last frame.
@@ -128,12 +132,17 @@ func SecondsOf(x media.Index, s media.Segment) float64 {
 	return float64(x.Pictures[s.To-1]-x.Pictures[s.From]) * x.TimeBase.Float()
 }
 
+// SecondAt returns the second of the output at which a frame is shown.
+func (t Timeline) SecondAt(picture int) float64 {
+	return ffmpeg.Micro(float64(t.Index.Micros(picture)-t.Index.Micros(t.From)) / 1e6)
+}
+
 // PlaceOf returns the start and the length of a segment in the output, in seconds, rounded to milliseconds.
-func (p Plan) PlaceOf(x media.Index, s media.Segment) (start, length float64) {
-	start = p.SceneStart(x, s)
-	end := start + SecondsOf(x, s)*float64(s.To-s.From)/float64(max(1, s.To-s.From-1))
-	if s.To < len(x.Pictures) {
-		end = p.SceneStart(x, media.Segment{From: s.To})
+func (t Timeline) PlaceOf(s media.Segment) (start, length float64) {
+	start = t.SecondAt(s.From)
+	end := start + SecondsOf(t.Index, s)*float64(s.To-s.From)/float64(max(1, s.To-s.From-1))
+	if s.To < len(t.Index.Pictures) {
+		end = t.SecondAt(s.To)
 	}
 	return math.Round(start*1e3) / 1e3, math.Round((end-start)*1e3) / 1e3
 }

@@ -56,7 +56,7 @@ func (s arrivingSource) refine(ctx context.Context, f *input.File, x media.Index
 		return x, err
 	}
 	defer part.Close()
-	x, ok, err := matroska.Refine(part, info, x, s.t.plan.Decoded(x, seg))
+	x, ok, err := matroska.Refine(part, info, x, s.t.plan.Timeline(x).Decoded(seg))
 	if !ok {
 		return x, errors.Join(errAwaitsUpload, err)
 	}

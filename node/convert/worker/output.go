@@ -140,7 +140,7 @@ func (o localOutput) keep(_ context.Context, path string) (blobs.Blob, error) {
 
 func (o localOutput) write(ctx context.Context, r io.Reader) (blobs.Blob, error) {
 	path := filepath.Join(o.t.dir, "extract")
-	if err := o.w.writeFile(path, r, o.t.plan.ExtractBytes()); err != nil {
+	if err := o.w.writeFile(path, r, o.t.plan.Size().Extract()); err != nil {
 		return blobs.Blob{}, err
 	}
 	return o.keep(ctx, path)

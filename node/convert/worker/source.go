@@ -202,7 +202,7 @@ func (s *completeSource) fillExtract(ctx context.Context, shared *sharedInput) (
 		}
 	}
 
-	err := s.extract(ctx, func(r io.Reader) error { return s.w.writeFile(path, r, s.t.plan.ExtractBytes()) })
+	err := s.extract(ctx, func(r io.Reader) error { return s.w.writeFile(path, r, s.t.plan.Size().Extract()) })
 	if err != nil {
 		return nil, err
 	}

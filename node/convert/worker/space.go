@@ -6,7 +6,7 @@ import "malla/cluster/state"
 // fetched, and so are stored outputs.
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
-	output := min(size, 2*t.plan.GuessBytes()) // a guess can be off by half
+	output := min(size, 2*t.plan.Size().Guess()) // a guess can be off by half
 	switch k := &t.task; {
 	case k.Kind == state.Extract:
 		return 0
@@ -17,7 +17,7 @@ func (w *Worker) spaceNeeded(t *taskRun) int64 {
 		}
 		return parts // they reserve their own space
 	case k.Kind == state.AudioPiece, k.Kind == state.Audio:
-		return min(size, 2*t.plan.GuessAudioBytes()) / int64(w.count(t, k.Kind))
+		return min(size, 2*t.plan.Size().GuessAudio()) / int64(w.count(t, k.Kind))
 	case k.To == 0 && k.Kind != state.Segment:
 		return output
 	}

@@ -41,7 +41,7 @@ func (w *Worker) findings(t *taskRun) findings {
 		f.Segments = append(f.Segments, plan.Share{Complexity: complexity[k.From], CRF: k.Measured.CRF, Bytes: k.Measured.Bytes})
 	}
 	for _, round := range rounds {
-		if sum := t.asked.Video.Total(round); sum.Frames > 0 {
+		if sum := t.asked.Video.Quality().Total(round); sum.Frames > 0 {
 			f.Rounds = append(f.Rounds, sum)
 		}
 	}
@@ -54,7 +54,7 @@ func (f findings) total(v plan.Video) plan.Measurement {
 	for _, k := range f.segments {
 		parts = append(parts, plan.Measurement(k.Measured))
 	}
-	return v.Total(parts)
+	return v.Quality().Total(parts)
 }
 
 // qualityNotes returns the notes about a finished result that misses its target.
@@ -66,9 +66,9 @@ func (w *Worker) qualityNotes(t *taskRun, result plan.Measurement) []note.Note {
 		}
 	}
 	if t.task.Kind == state.Assembly && scenes != nil {
-		return t.asked.SceneNotes(scenes)
+		return t.asked.Video.Quality().SceneNotes(scenes)
 	}
-	return t.asked.TargetNotes(result)
+	return t.asked.Video.Quality().Notes(result)
 }
 
 // chooseCRF sets the CRF of a segment or a whole conversion from the earlier stages. It runs once the task
@@ -78,7 +78,7 @@ func (w *Worker) chooseCRF(ctx context.Context, t *taskRun) error {
 	case t.task.Stage == 0 || t.task.Kind.Measures():
 	case t.asked.SearchesCRF():
 		f := w.findings(t)
-		crf, _ := t.asked.NextCRF(f.Rounds)
+		crf, _ := t.asked.Sampler().NextCRF(f.Rounds)
 		if so := f.total(t.asked.Video); t.asked.Video.PerScene && so.Frames > 0 { // where the search for each scene starts
 			crf = so.CRF
 		}
@@ -108,7 +108,7 @@ func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
 	case budgeted:
 		crf, settled = w.findings(t).SampleCRF()
 	case t.asked.SharesBits() || t.asked.SearchesCRF():
-		crf, settled = t.asked.NextCRF(w.findings(t).Rounds)
+		crf, settled = t.asked.Sampler().NextCRF(w.findings(t).Rounds)
 	}
 	if settled {
 		return taskOutput{}, nil
@@ -171,7 +171,7 @@ func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err
 func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement {
 	switch {
 	case t.task.Kind == state.Estimate:
-		return t.asked.Estimate(w.findings(t).Rounds, plan.Measurement{Bytes: report.Bytes, Seconds: report.Wall.Seconds()}, t.task.Slots)
+		return t.asked.Sampler().Estimate(w.findings(t).Rounds, plan.Measurement{Bytes: report.Bytes, Seconds: report.Wall.Seconds()}, t.task.Slots)
 	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
 		return plan.Measurement{}
 	case t.task.Kind == state.Assembly:

@@ -99,9 +99,9 @@ func Hardware(t testing.TB, name string) ffmpeg.HardwareEncoder {
 		t.Fatal(err)
 	}
 	r := New(t, ffmpeg.Config{Tools: &ffmpeg.Tools{FFmpeg: succeeds, Encoders: []string{name}, Free: errScript, KeepPriority: true}})
-	if found := r.ProbeHardware(t.Context()); len(found) != 1 {
+	if found := r.Hardware().Probe(t.Context()); len(found) != 1 {
 		t.Fatalf("got the hardware encoders %q, want %s", found, name)
 	}
 	codec, _, _ := strings.Cut(name, "_")
-	return r.HardwareFor(codec)
+	return r.Hardware().For(codec)
 }

@@ -198,7 +198,7 @@ func clipArgs(p ffmpeg.Params, planned plan.Plan, x media.Index, s media.Segment
 		args = append(args, copyLimit(x, s)...)
 	} else {
 		part := plan.Part{Cut: clipTrimFilter(x, s)}
-		if video.Deinterlaces() {
+		if video.Fields().Deinterlaces() {
 			part.Cut = "settb=" + x.TimeBase.String() + "," + part.Cut
 		}
 		video.MatrixMayChange = true // a remuxed broadcast looks like any other file
