@@ -49,3 +49,18 @@ type Reader interface {
 	io.ReadSeekCloser
 	Size() int64
 }
+
+// A ReaderAt adapts the reader of a blob to [io.ReaderAt]. It is not safe for concurrent use.
+type ReaderAt struct{ io.ReadSeeker }
+
+// ReadAt implements [io.ReaderAt].
+func (r ReaderAt) ReadAt(b []byte, off int64) (int, error) {
+	if _, err := r.Seek(off, io.SeekStart); err != nil {
+		return 0, err
+	}
+	n, err := io.ReadFull(r, b)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = io.EOF
+	}
+	return n, err
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -24,9 +25,7 @@ func (m *membership) releaseConvertOnly(ctx context.Context) {
 				}
 			}
 		}
-		select {
-		case <-time.After(m.cfg.Timing.Join):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, m.cfg.Timing.Join) {
 			return
 		}
 	}

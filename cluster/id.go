@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 	"malla/cluster/state"
 )
 
@@ -27,7 +27,7 @@ func LoadOrCreateID(dir string) (state.NodeID, error) {
 		var raw [16]byte
 		rand.Read(raw[:])
 		id := hex.EncodeToString(raw[:])
-		if err := raftlog.WriteFile(path, []byte(id+"\n")); err != nil {
+		if err := files.Replace(path, []byte(id+"\n")); err != nil {
 			return "", fmt.Errorf("create this node's id: %w", err)
 		}
 		return state.NodeID(id), nil
@@ -81,7 +81,7 @@ func readJoinStatus(dir string) (joinStatus, error) {
 }
 
 func writeJoinStatus(dir string, m joinStatus) error {
-	if err := raftlog.WriteFile(joinStatusPath(dir), []byte(m+"\n")); err != nil {
+	if err := files.Replace(joinStatusPath(dir), []byte(m+"\n")); err != nil {
 		return fmt.Errorf("record that this node is in a mesh: %w", err)
 	}
 	return nil
@@ -107,7 +107,7 @@ func readGeneration(dir string) (uint64, error) {
 }
 
 func writeGeneration(dir string, generation uint64) error {
-	if err := raftlog.WriteFile(generationPath(dir), fmt.Appendln(nil, generation)); err != nil {
+	if err := files.Replace(generationPath(dir), fmt.Appendln(nil, generation)); err != nil {
 		return fmt.Errorf("record the generation of the mesh: %w", err)
 	}
 	return nil

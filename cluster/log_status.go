@@ -72,17 +72,6 @@ func (m *peerRPC) logStatusOf(ctx context.Context, id state.NodeID) (s logStatus
 			path += "&sure"
 		}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, path, nil)
-	if err != nil {
-		return s, err
-	}
-	resp, err := m.cfg.Link.Do(ctx, string(id), req)
-	if err != nil {
-		return s, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return s, fmt.Errorf("get log status of node %s: status %d", id, resp.StatusCode)
-	}
-	return s, json.NewDecoder(http.MaxBytesReader(nil, resp.Body, 4096)).Decode(&s)
+	err = m.cfg.Link.GetJSON(ctx, string(id), path, 4096, &s)
+	return s, err
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -219,9 +220,7 @@ func (p *peer) httpAddr() string {
 	if err != nil {
 		return ""
 	}
-	if p.meta.host != "" {
-		host = p.meta.host
-	}
+	host = cmp.Or(p.meta.host, host)
 	return net.JoinHostPort(host, strconv.Itoa(int(p.meta.httpPort)))
 }
 

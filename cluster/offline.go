@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 )
 
 // Raft applies the log only when a leader says how much of it is committed. So that a node can
@@ -109,7 +109,7 @@ func (s *localNode) saveContact(slack time.Duration) {
 	s.raft.log.GetLog(now.Index, &entry) // the term stays 0 if only a snapshot has the entry
 	now.Term = entry.Term
 	text, _ := json.Marshal(now)
-	if err := raftlog.WriteFile(s.contactPath(), text); err != nil {
+	if err := files.Replace(s.contactPath(), text); err != nil {
 		s.log.Debug("could not record the contact with the mesh", "err", err)
 		os.Remove(s.contactPath()) // without the file, it waits for a leader
 		return

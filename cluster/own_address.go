@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/files"
 	"malla/blobs/retry"
-	"malla/cluster/raftlog"
 	"malla/cluster/state"
 )
 
@@ -47,7 +47,7 @@ func nextEpoch(dir string, least uint64) uint64 {
 	text, _ := os.ReadFile(path)
 	last, _ := strconv.ParseUint(string(text), 10, 63)
 	epoch := max(least, last+1)
-	_ = raftlog.WriteFile(path, strconv.AppendUint(nil, epoch, 10)) // a node must also start on a full disk
+	_ = files.Replace(path, strconv.AppendUint(nil, epoch, 10)) // a node must also start on a full disk
 	return epoch
 }
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sync"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 	"malla/cluster/state"
 )
 
@@ -153,7 +153,7 @@ func (k *knownPeers) save() (news bool, err error) {
 	}
 	text, err := json.MarshalIndent(all, "", "  ")
 	if err == nil {
-		err = raftlog.WriteFile(k.path, append(text, '\n'))
+		err = files.Replace(k.path, append(text, '\n'))
 	}
 	if err != nil {
 		k.mu.Lock()

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 )
 
 // A recoveryClaim records how a recovered or restored mesh treats the mesh that it came from. It is
@@ -41,7 +41,7 @@ func readClaim(dir string) (recoveryClaim, error) {
 }
 
 func writeClaim(dir string, c recoveryClaim) error {
-	if err := raftlog.WriteFile(claimPath(dir), []byte(c+"\n")); err != nil {
+	if err := files.Replace(claimPath(dir), []byte(c+"\n")); err != nil {
 		return fmt.Errorf("write the recovery claim: %w", err)
 	}
 	return nil

@@ -241,9 +241,7 @@ func (c *Config) validate() error {
 	if c.Codecs == nil {
 		c.Codecs = func(state.Content) string { return "" }
 	}
-	if c.History == nil {
-		c.History = &History{}
-	}
+	c.History = cmp.Or(c.History, &History{})
 	if c.Offline == nil {
 		c.Offline = func() bool { return false }
 	}

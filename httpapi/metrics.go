@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"sync"
@@ -50,9 +51,7 @@ func newMetrics(r prometheus.Registerer, sessions, players *recentSet) (*metrics
 var knownMethods = map[string]bool{"GET": true, "HEAD": true, "POST": true, "PUT": true, "PATCH": true, "DELETE": true, "OPTIONS": true}
 
 func (m *metrics) request(route, method string, status int, took time.Duration) {
-	if route == "" {
-		route = "none"
-	}
+	route = cmp.Or(route, "none")
 	if !knownMethods[method] {
 		method = "other"
 	}

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -55,19 +54,7 @@ func (n *Node) localDirectory(dir string) directoryAnswer {
 func (n *Node) remoteDirectory(ctx context.Context, node state.NodeID, dir string) (answer directoryAnswer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, directoryPath+"?"+url.Values{"path": {dir}}.Encode(), nil)
-	if err != nil {
-		return answer, err
-	}
-	resp, err := n.link.Do(ctx, string(node), req)
-	if err != nil {
-		return answer, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return answer, fmt.Errorf("status %d", resp.StatusCode)
-	}
-	err = json.NewDecoder(http.MaxBytesReader(nil, resp.Body, 16<<20)).Decode(&answer)
+	err = n.link.GetJSON(ctx, string(node), directoryPath+"?"+url.Values{"path": {dir}}.Encode(), 16<<20, &answer)
 	return answer, err
 }
 

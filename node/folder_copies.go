@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi"
 )
@@ -170,9 +171,7 @@ func (n *Node) watchFolders(ctx context.Context) error {
 			}
 			continue
 		}
-		select {
-		case <-time.After(max(time.Second, 4*time.Since(start))): // poll: there is no notification when copying is done
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, max(time.Second, 4*time.Since(start))) { // poll: there is no notification when copying is done
 			return ctx.Err()
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"malla/blobs/files"
 	"malla/blobs/upload"
-	"malla/cluster/raftlog"
 )
 
 // dataFormat is the version of the file formats in a data directory: the Raft log, its journal and
@@ -44,7 +44,7 @@ func (n *Node) allowDowngrade() error {
 	if waiting, err := upload.ReadWaiting(filepath.Join(n.cfg.Data, "uploads")); err != nil || len(waiting) > 0 {
 		return err
 	}
-	return raftlog.WriteFile(formatPath(n.cfg.Data), fmt.Appendln(nil, plainFormat, n.cfg.Version))
+	return files.Replace(formatPath(n.cfg.Data), fmt.Appendln(nil, plainFormat, n.cfg.Version))
 }
 
 func formatPath(data string) string { return filepath.Join(data, "format") }
@@ -89,7 +89,7 @@ func claimFormat(data string, mine int, version string) error {
 	if was, _, err := readFormat(data); err != nil || was == mine {
 		return err // no write: a node must also start on a full disk
 	}
-	if err := raftlog.WriteFile(formatPath(data), fmt.Appendln(nil, mine, version)); err != nil {
+	if err := files.Replace(formatPath(data), fmt.Appendln(nil, mine, version)); err != nil {
 		return fmt.Errorf("save the data format level: %w", err)
 	}
 	return nil

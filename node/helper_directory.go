@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"net/http"
 	"sync"
@@ -99,19 +98,8 @@ func (d *helperDirectory) fetch(ctx context.Context, from state.NodeID) (all []h
 	const timeout, longest = 3 * time.Second, 4 << 20
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, helpersPath, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := d.peers.link.Do(ctx, string(from), req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("helpers of %s: status %d", from, resp.StatusCode)
-	}
-	return all, json.NewDecoder(http.MaxBytesReader(nil, resp.Body, longest)).Decode(&all)
+	err = d.peers.link.GetJSON(ctx, string(from), helpersPath, longest, &all)
+	return all, err
 }
 
 // all returns where each helper is, or was a moment ago. A host may take a while to notice that a helper has moved, so

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"net/http"
@@ -64,19 +63,7 @@ func (n *Node) fetchHistory(ctx context.Context) {
 func (n *Node) historyOf(ctx context.Context, id string) (past []httpapi.Moment, err error) {
 	ctx, cancel := context.WithTimeout(ctx, historyTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, historyPath, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := n.link.Do(ctx, id, req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("history of %s: status %d", id, resp.StatusCode)
-	}
-	err = json.NewDecoder(http.MaxBytesReader(nil, resp.Body, historySize)).Decode(&past)
+	err = n.link.GetJSON(ctx, id, historyPath, historySize, &past)
 	return past, err
 }
 

@@ -43,7 +43,7 @@ var mayImport = map[string][]string{
 	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":     {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
 	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
-	"node/joining":      {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
+	"node/joining":      {"cluster/joincode", "cluster/state", "cluster/transport", "blobs/files", "httpapi/auth"},
 	"cluster/joincode":  {},
 	"node/lockout":      {"httpapi/auth"},
 	"node/offline":      {"cluster/state", "blobs", "blobs/files"},
@@ -145,9 +145,9 @@ var mayImport = map[string][]string{
 	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "cluster/state", "cluster/transport"},
 	"node/helper": {"node/input", "node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
-		"blobs", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
+		"blobs", "cluster/joincode", "blobs/files", "cluster/state", "cluster/transport"},
 	"node/helper/host": {"node/input", "node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
-		"httpapi/auth", "cluster/joincode", "cluster/raftlog", "cluster/state", "cluster/transport"},
+		"httpapi/auth", "cluster/joincode", "blobs/files", "cluster/state", "cluster/transport"},
 	// These are for tests.
 	"node/media/mediatest":                {"node/media"},
 	"node/convert/spec/spectest":          {"node/convert/spec"},

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/jellyfin"
 )
 
@@ -38,10 +39,7 @@ func (n *Node) waitForDiscovery(ctx context.Context, on bool) error {
 		if on == (n.settings().Jellyfin && !n.state.View().Televised().Empty()) {
 			return nil
 		}
-		select {
-		case <-time.After(time.Second): // cheaper than waking up for every change of the state
-		case <-ctx.Done():
-		}
+		retry.Sleep(ctx, time.Second) // cheaper than waking up for every change of the state
 	}
 	return ctx.Err()
 }

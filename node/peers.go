@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -180,9 +180,7 @@ func (p *peers) Progress(ctx context.Context, tasks []state.Task) map[state.Task
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for id, f := range theirs {
-				all[id] = f
-			}
+			maps.Copy(all, theirs)
 		})
 	}
 	wg.Wait()
@@ -217,19 +215,7 @@ func (p *peers) progressOf(ctx context.Context, node state.NodeID) (map[state.Ta
 	if node == p.self {
 		return p.localProgress(helper)
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, progressPath+"?helper="+string(helper), nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := p.link.Do(ctx, string(node), req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("progress of %s: status %d", node, resp.StatusCode)
-	}
 	var theirs map[state.TaskID]httpapi.TaskProgress
-	err = json.NewDecoder(http.MaxBytesReader(nil, resp.Body, 1<<20)).Decode(&theirs)
+	err := p.link.GetJSON(ctx, string(node), progressPath+"?helper="+string(helper), 1<<20, &theirs)
 	return theirs, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -37,19 +36,8 @@ func (n *Node) serveSpares(w http.ResponseWriter, r *http.Request) {
 // spares asks the node at whether it has all the chunks that it should hold if the node without
 // were removed.
 func (p *peers) spares(ctx context.Context, at, without string) (spared bool, err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, sparesPath+"?node="+url.QueryEscape(without), nil)
-	if err != nil {
-		return false, err
-	}
-	resp, err := p.link.Do(ctx, at, req)
-	if err != nil {
-		return false, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return false, fmt.Errorf("ask %s whether it still needs %s: status %d", at, without, resp.StatusCode)
-	}
-	return spared, json.NewDecoder(http.MaxBytesReader(nil, resp.Body, 64)).Decode(&spared)
+	err = p.link.GetJSON(ctx, at, sparesPath+"?node="+url.QueryEscape(without), 64, &spared)
+	return spared, err
 }
 
 // CanForget implements [httpapi.Mesh]. A running node must be drained. For a node that is down, the

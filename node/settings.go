@@ -150,17 +150,8 @@ func (n *Node) overruledAt(ctx context.Context, id state.NodeID) []httpapi.Overr
 	if id == n.id {
 		return n.overruled()
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, overruledPath, nil)
-	if err != nil {
-		return nil
-	}
-	resp, err := n.link.Do(ctx, string(id), req)
-	if err != nil {
-		return nil
-	}
-	defer resp.Body.Close()
 	var theirs []httpapi.Overruled
-	if resp.StatusCode != http.StatusOK || json.NewDecoder(http.MaxBytesReader(nil, resp.Body, 1<<16)).Decode(&theirs) != nil {
+	if n.link.GetJSON(ctx, string(id), overruledPath, 1<<16, &theirs) != nil {
 		return nil
 	}
 	return theirs

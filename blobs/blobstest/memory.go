@@ -173,16 +173,6 @@ func (m *Memory) deleteIf(ref blobs.Ref, may func(*inMemory) bool) bool {
 	return true
 }
 
-// Each lists the chunks in the order of their refs.
-func (m *Memory) Each(ctx context.Context, f func(ref blobs.Ref, size int64, used time.Time) error) error {
-	for first := range 256 {
-		if err := m.In(ctx, byte(first), f); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // In is Each for the chunks whose refs begin with that byte.
 func (m *Memory) In(ctx context.Context, first byte, f func(ref blobs.Ref, size int64, used time.Time) error) error {
 	all := map[blobs.Ref]inMemory{}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -243,10 +244,5 @@ func (c *checker) countIntact(ref blobs.Ref, data []byte) {
 }
 
 func (c *checker) allHere(chunks []blobs.Ref) bool {
-	for _, ref := range chunks {
-		if !c.have[ref] {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(chunks, func(ref blobs.Ref) bool { return !c.have[ref] })
 }

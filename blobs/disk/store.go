@@ -21,6 +21,7 @@
 package disk
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -84,9 +85,7 @@ func open(cfg Config, sync func(*os.File) error) (*Store, error) {
 		health:      health{unrepaired: map[blobs.Ref]struct{}{}},
 		quarantined: quarantineIndex{all: map[blobs.Ref]quarantinedFile{}},
 	}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
-	}
+	s.log = cmp.Or(s.log, slog.New(slog.DiscardHandler))
 	if err := s.prepare(); err != nil {
 		return nil, fmt.Errorf("open chunk store: %w", err)
 	}

@@ -6,6 +6,7 @@ package files
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 )
@@ -17,6 +18,24 @@ func SyncDir(dir string) error {
 		return err
 	}
 	return errors.Join(Sync(d), d.Close())
+}
+
+// Replace atomically and durably replaces a small file. Only its owner can read the new one.
+func Replace(path string, content []byte) error {
+	dir := filepath.Dir(path)
+	tmp, err := os.CreateTemp(dir, ".tmp-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(tmp.Name()) // no effect after the rename
+	_, err = tmp.Write(content)
+	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
+		return err
+	}
+	if err := Rename(tmp.Name(), path); err != nil {
+		return err
+	}
+	return SyncDir(dir)
 }
 
 // IsDiskFull reports whether err means that the disk is full or a disk quota is exceeded.

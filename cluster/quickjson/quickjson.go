@@ -5,6 +5,7 @@
 package quickjson
 
 import (
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"reflect"
@@ -207,9 +208,7 @@ func structReader(t reflect.Type) reader {
 		if !f.IsExported() || name == "-" {
 			continue
 		}
-		if name == "" {
-			name = f.Name
-		}
+		name = cmp.Or(name, f.Name)
 		fields = append(fields, field{i, strconv.Quote(name) + ":", readerOf(f.Type)})
 	}
 	return func(from *Cursor, x reflect.Value) bool {

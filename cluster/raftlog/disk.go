@@ -102,5 +102,5 @@ func (d *Disk) CheckWritable() error {
 	if free < d.thresholds.low {
 		return fmt.Errorf("%d bytes are free, but %d are needed", free, d.thresholds.low)
 	}
-	return WriteFile(filepath.Join(d.dir, "probe"), []byte("written to see whether this disk takes writes\n"))
+	return files.Replace(filepath.Join(d.dir, "probe"), []byte("written to see whether this disk takes writes\n"))
 }

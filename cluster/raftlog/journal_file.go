@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"malla/blobs/files"
 )
 
 // The journal file has two halves. Each write is a record: blocks with the payload, plus a parity
@@ -206,7 +208,7 @@ func createJournal(path string, half int, logs []*raft.Log) error {
 	// Write the whole file instead of preallocating it, or every sync would also have to update the
 	// file's metadata.
 	file := appendRecord(make([]byte, 0, 2*half), blockHeader{Record: 1, Round: 1, Half: uint32(half)}, text)
-	return WriteFile(path, file[:2*half])
+	return files.Replace(path, file[:2*half])
 }
 
 // journalEntries returns the entries in the journal in dir. The stable store records whether a

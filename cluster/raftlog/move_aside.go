@@ -43,7 +43,7 @@ func MoveAside(dir string, beside ...string) (to string, err error) {
 	for _, name := range beside {
 		content, err := os.ReadFile(filepath.Join(dir, name))
 		if err == nil {
-			err = WriteFile(filepath.Join(to, name), content)
+			err = files.Replace(filepath.Join(to, name), content)
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", fmt.Errorf("move the log aside: %w", err)

@@ -151,21 +151,3 @@ func makeDir(dir string) error {
 	}
 	return nil
 }
-
-// WriteFile atomically and durably replaces a small file.
-func WriteFile(path string, content []byte) error {
-	dir := filepath.Dir(path)
-	tmp, err := os.CreateTemp(dir, ".tmp-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp.Name()) // no effect after the rename
-	_, err = tmp.Write(content)
-	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	if err := files.Rename(tmp.Name(), path); err != nil {
-		return err
-	}
-	return files.SyncDir(dir)
-}

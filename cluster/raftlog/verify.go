@@ -197,9 +197,7 @@ func checkPages(file string) error {
 			}
 		}
 		for err := range tx.Check() {
-			if first == nil {
-				first = err // the channel must be read to its end
-			}
+			first = cmp.Or(first, err) // the channel must be read to its end
 		}
 		return first
 	})

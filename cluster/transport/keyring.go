@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"malla/blobs/files"
 )
 
 // File names in a node's data directory.
@@ -140,9 +142,9 @@ func (k *Keyring) save(on keyringState) error {
 	if err != nil {
 		return err
 	}
-	err = writeSecretFile(filepath.Join(k.dir, keyringFile), string(text)+"\n")
+	err = files.Replace(filepath.Join(k.dir, keyringFile), append(text, '\n'))
 	if err == nil {
-		err = writeSecretFile(filepath.Join(k.dir, SecretFile), on.current.Text()+"\n")
+		err = files.Replace(filepath.Join(k.dir, SecretFile), []byte(on.current.Text()+"\n"))
 	}
 	if err != nil {
 		return fmt.Errorf("save the mesh secrets: %w", err)
@@ -163,11 +165,11 @@ func (k *Keyring) Store() error {
 		return nil
 	}
 	if err == nil && old.MeshID() != k.current.MeshID() {
-		if err := writeSecretFile(path+"."+old.MeshID(), old.Text()+"\n"); err != nil {
+		if err := files.Replace(path+"."+old.MeshID(), []byte(old.Text()+"\n")); err != nil {
 			return err
 		}
 	}
-	return writeSecretFile(path, k.current.Text()+"\n")
+	return files.Replace(path, []byte(k.current.Text()+"\n"))
 }
 
 // Unstore undoes [Keyring.Store], unless that file is source, from which the secret was read.

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	"malla/blobs/files"
 )
 
 // LoadOrCreateKey returns the node's private key from the file at path (64 hex digits), and creates
@@ -19,7 +21,7 @@ func LoadOrCreateKey(path string) (ed25519.PrivateKey, error) {
 		if err != nil {
 			return nil, fmt.Errorf("create this node's key: %w", err)
 		}
-		if err := writeSecretFile(path, hex.EncodeToString(key.Seed())+"\n"); err != nil {
+		if err := files.Replace(path, []byte(hex.EncodeToString(key.Seed())+"\n")); err != nil {
 			return nil, fmt.Errorf("create this node's key: %w", err)
 		}
 		return key, nil

@@ -10,7 +10,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strings"
 
@@ -165,27 +164,8 @@ func LoadOrCreateSecret(path string) (Secret, error) {
 		return s, err
 	}
 	s = Generate()
-	if err := writeSecretFile(path, s.Text()+"\n"); err != nil {
+	if err := files.Replace(path, []byte(s.Text()+"\n")); err != nil {
 		return Secret{}, fmt.Errorf("create the mesh secret: %w", err)
 	}
 	return s, nil
-}
-
-// writeSecretFile atomically and durably replaces a file, readable only by its owner.
-func writeSecretFile(path, text string) error {
-	dir := filepath.Dir(path)
-	tmp, err := os.CreateTemp(dir, ".secret-*") // made with mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp.Name()) // no effect after the rename
-	_, err = tmp.WriteString(text)
-	err = errors.Join(err, tmp.Sync(), tmp.Close())
-	if err == nil {
-		err = files.Rename(tmp.Name(), path)
-	}
-	if err == nil {
-		err = files.SyncDir(dir)
-	}
-	return err
 }

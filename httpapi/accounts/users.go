@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"crypto/rand"
 	"strings"
 
@@ -71,9 +72,7 @@ func (c call) addAccount() error {
 		return err
 	}
 	make := state.MakeUser{ID: state.UserID(rand.Text()), Name: strings.TrimSpace(ask.Username), Role: state.Role(ask.Role), At: c.Env.Now().UTC()}
-	if make.Role == "" {
-		make.Role = state.Member
-	}
+	make.Role = cmp.Or(make.Role, state.Member)
 	if ask.Password != "" {
 		err := auth.CheckNewPassword("password", ask.Password, make.Name)
 		if err != nil {

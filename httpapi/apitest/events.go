@@ -2,6 +2,7 @@ package apitest
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"net/http"
 	"strings"
@@ -37,9 +38,7 @@ func (e *EventStream) Next(names ...string) (name, data string) {
 			case "data":
 				data = value
 			case "":
-				if id != "" {
-					e.Last = id
-				}
+				e.Last = cmp.Or(id, e.Last)
 				for _, n := range names {
 					if n == name {
 						return name, data

@@ -1,6 +1,7 @@
 package dlna
 
 import (
+	"cmp"
 	"strings"
 
 	"malla/cluster/state"
@@ -30,9 +31,7 @@ func (s *content) music(u library.User) []entry {
 func (s *content) songs(u library.User, name, title, class string, q library.Query) entry {
 	return entry{name: name, title: title, class: class, find: s.item, list: func(p page) ([]entry, int, error) {
 		q.Kind, q.Offset, q.Limit, q.NoVersions = "audio", p.from, p.count, true
-		if p.sort != "" {
-			q.Sort = p.sort
-		}
+		q.Sort = cmp.Or(p.sort, q.Sort)
 		part, err := u.Media(q)
 		return s.entriesOf(part.Items), part.Total, err
 	}}

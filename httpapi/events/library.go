@@ -33,9 +33,7 @@ func (s *stream) ownChanges(view *state.View) []event {
 		all = slices.Concat(all, s.othersChanges(view), s.sharedEvents(view))
 	}
 	var found []*state.Job
-	for j := range view.JobsSince(user, s.since) {
-		found = append(found, j)
-	}
+	found = slices.AppendSeq(found, view.JobsSince(user, s.since))
 	return append(all, s.jobEvents(view, found)...)
 }
 

@@ -93,10 +93,7 @@ func (c call) events() error {
 // lastEvent returns the index at which the stream starts: the client's last event, or else the
 // current state.
 func (c call) lastEvent() (since uint64, resumes bool, err error) {
-	text := c.R().Header.Get("Last-Event-ID")
-	if text == "" {
-		text = c.Query("last_event_id")
-	}
+	text := cmp.Or(c.R().Header.Get("Last-Event-ID"), c.Query("last_event_id"))
 	if text == "" {
 		return c.View().Index(), false, nil
 	}

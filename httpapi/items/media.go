@@ -1,6 +1,7 @@
 package items
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -102,9 +103,7 @@ func setVideoFields(v *state.View, item *api.Media, m *state.Media, images libra
 	item.MinAge = m.MinAge
 	item.Shelf, item.Title, item.Version = t.Kind, t.Title, strings.Join(versions, ", ")
 	item.Backdrop, item.Landscape = Artwork(images, m, catalog.Backdrop), Artwork(images, m, catalog.Landscape)
-	if t.Year != 0 {
-		item.Year = t.Year
-	}
+	item.Year = cmp.Or(t.Year, item.Year)
 	if video := all.Video(m.ID); video != nil && t.Kind == naming.HomeVideo {
 		item.Recorded = video.Recorded().Format("2006-01-02T15:04:05")
 	}

@@ -8,6 +8,7 @@ package jellyfin
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -95,12 +96,7 @@ func splitList(text string) []string {
 
 // has reports whether list contains value, ignoring case.
 func has(list []string, value string) bool {
-	for _, one := range list {
-		if strings.EqualFold(strings.TrimSpace(one), value) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(list, func(one string) bool { return strings.EqualFold(strings.TrimSpace(one), value) })
 }
 
 // is reports whether a parameter has the given value, ignoring case.

@@ -317,9 +317,7 @@ func (c call) convertAll(files []string, outputs []state.Conversion, key *state.
 		}
 		if err != nil {
 			p := c.Problem(err)
-			if refused == nil {
-				refused = err
-			}
+			refused = cmp.Or(refused, err)
 			if p.Status >= 500 || c.R().Context().Err() != nil {
 				stopped = err // not specific to this file: the next would wait just as long and fail
 			}

@@ -206,9 +206,7 @@ func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
 			together, slowest = together+rate, max(slowest, p.left/rate)
 		}
 	}
-	if together == 0 {
-		together = usual * measured
-	}
+	together = cmp.Or(together, usual*measured)
 	return max(left/together, slowest, upload+last/usual), true
 }
 

@@ -1,6 +1,7 @@
 package library
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -29,9 +30,7 @@ func (c call) listFolder() error {
 		if sidecarErr != nil {
 			return sidecarErr
 		}
-		if q.Limit == 0 {
-			q.Limit = treePageSize
-		}
+		q.Limit = cmp.Or(q.Limit, treePageSize)
 		files, next, err := c.Library().Tree(c.Param("path"), q)
 		if err != nil {
 			return err

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"encoding/xml"
 	"fmt"
@@ -41,7 +42,7 @@ func ReadFolder(ctx context.Context, dir string) (*UserData, error) {
 	top, name := os.DirFS(whole), filepath.Base(whole)
 	err = fs.WalkDir(top, ".", func(at string, d fs.DirEntry, err error) error {
 		if err != nil || ctx.Err() != nil {
-			return fmt.Errorf("read %s: %w", at, firstOf(err, ctx.Err()))
+			return fmt.Errorf("read %s: %w", at, cmp.Or(err, ctx.Err()))
 		}
 		if d.IsDir() || !strings.EqualFold(path.Ext(at), ".nfo") {
 			return nil
@@ -57,15 +58,6 @@ func ReadFolder(ctx context.Context, dir string) (*UserData, error) {
 		return nil
 	})
 	return l, err
-}
-
-func firstOf(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // readNFO parses an .nfo file. It returns false if the file describes a series or is not XML, such

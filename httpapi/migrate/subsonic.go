@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -127,9 +128,7 @@ func (s *Server) call(ctx context.Context, method string, q url.Values) (*respon
 		sum := md5.Sum([]byte(s.Password + salt)) //nolint:gosec // the protocol wants it
 		all["t"], all["s"] = []string{hex.EncodeToString(sum[:])}, []string{salt}
 	}
-	for name, value := range q {
-		all[name] = value
-	}
+	maps.Copy(all, q)
 	var told struct {
 		Answer response `json:"subsonic-response"`
 	}

@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
 	"time"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/items"
@@ -164,9 +164,7 @@ func cueTrackWaveform(whole []byte, w *state.CueTrack) ([]byte, error) {
 		return nil, err
 	}
 	from, to := w.Seconds()
-	if to == 0 {
-		to = w.File.Duration
-	}
+	to = cmp.Or(to, w.File.Duration)
 	bars := len(wave.Peaks)
 	song := make([]int, bars)
 	for i := range song {
@@ -192,7 +190,7 @@ func (s *Server) Preview(ctx context.Context, m *state.Media, part string) ([]by
 		return nil, err
 	}
 	defer pack.Close()
-	z, err := zip.NewReader(readerAt{pack}, pack.Size())
+	z, err := zip.NewReader(blobs.ReaderAt{ReadSeeker: pack}, pack.Size())
 	if err != nil {
 		return nil, err
 	}
@@ -206,21 +204,6 @@ func (s *Server) Preview(ctx context.Context, m *state.Media, part string) ([]by
 		err = fmt.Errorf("%s is too large", part)
 	}
 	return data, err
-}
-
-// readerAt adapts an io.ReadSeeker to io.ReaderAt. It is not safe for concurrent use.
-type readerAt struct{ io.ReadSeeker }
-
-// ReadAt implements [io.ReaderAt].
-func (r readerAt) ReadAt(b []byte, off int64) (int, error) {
-	if _, err := r.Seek(off, io.SeekStart); err != nil {
-		return 0, err
-	}
-	n, err := io.ReadFull(r, b)
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = io.EOF
-	}
-	return n, err
 }
 
 var thumbName = regexp.MustCompile(`(?m)^thumbs-(\d+)\.jpg`)

@@ -2,12 +2,14 @@ package playback
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"path"
 	"strings"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
@@ -27,9 +29,7 @@ func (c call) withSubtitles(master []byte, film *state.Media) []byte {
 	var lines bytes.Buffer
 	for _, s := range all {
 		name := s.Title
-		if name == "" {
-			name = strings.TrimSuffix(s.File.FileName(), path.Ext(s.File.FileName()))
-		}
+		name = cmp.Or(name, strings.TrimSuffix(s.File.FileName(), path.Ext(s.File.FileName())))
 		language := ""
 		if s.Language != "" {
 			language = fmt.Sprintf(`,LANGUAGE="%s"`, s.Language)
@@ -144,5 +144,5 @@ func (c call) Lyrics(m *state.Media) (lines []sidecar.Line, timed bool, err erro
 		return nil, false, fmt.Errorf("open %s: %w", m.ID, err)
 	}
 	defer song.Close()
-	return sidecar.EmbeddedLyrics(readerAt{song}, song.Size())
+	return sidecar.EmbeddedLyrics(blobs.ReaderAt{ReadSeeker: song}, song.Size())
 }

@@ -2,6 +2,7 @@
 package problem
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -106,9 +107,7 @@ func refusalOf(e *state.Error) *api.Problem {
 	}
 	p := k.With(detail)
 	p.Field = e.Field
-	if p.Detail == "" {
-		p.Detail = k.Title
-	}
+	p.Detail = cmp.Or(p.Detail, k.Title)
 	if e.Field != "" {
 		p.Detail = e.Field + ": " + e.Msg // the web page shows only the detail
 	}

@@ -1,6 +1,7 @@
 package problem
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 
@@ -29,10 +30,7 @@ func (w *Writer) WriteHeader(status int) {
 		http.StatusRequestedRangeNotSatisfiable: "the requested range is beyond the end of the file",
 		http.StatusPreconditionFailed:           "the file has changed",
 	}
-	detail := details[status]
-	if detail == "" {
-		detail = http.StatusText(status)
-	}
+	detail := cmp.Or(details[status], http.StatusText(status))
 	p := api.StatusProblem(status, "%s", detail)
 	if w.Custom == nil || !w.Custom(p) {
 		Write(w.ResponseWriter, p, w.RequestID)

@@ -108,11 +108,7 @@ func (c *Call) albums(name string, all []state.Album) list {
 }
 
 func (c *Call) getArtist() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	a, err := c.readAlbum(id)
+	a, err := lookUp(c, "id", c.readAlbum)
 	if err != nil {
 		return nil, err
 	}
@@ -125,11 +121,7 @@ func (c *Call) getArtist() (*Element, error) {
 }
 
 func (c *Call) getAlbum() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	a, err := c.readAlbum(id)
+	a, err := lookUp(c, "id", c.readAlbum)
 	if err != nil {
 		return nil, err
 	}
@@ -137,11 +129,7 @@ func (c *Call) getAlbum() (*Element, error) {
 }
 
 func (c *Call) getSong() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	m, err := c.User.Item(id)
+	m, err := lookUp(c, "id", c.User.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -152,6 +152,15 @@ func (c *Call) required(name string) (string, error) {
 	return "", &Error{Missing, "the argument " + name + " is missing"}
 }
 
+// lookUp finds what a required parameter names.
+func lookUp[T any](c *Call, name string, find func(id string) (T, error)) (found T, err error) {
+	id, err := c.required(name)
+	if err != nil {
+		return found, err
+	}
+	return find(id)
+}
+
 const maxPageSize = 500 // items per response, the limit that apps expect
 
 // number returns an integer parameter clamped to between 0 and highest, or usual if it is missing

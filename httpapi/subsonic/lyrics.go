@@ -8,11 +8,7 @@ import (
 )
 
 func (c *Call) getLyricsBySongID() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	m, err := c.User.Item(id)
+	m, err := lookUp(c, "id", c.User.Item)
 	if err != nil {
 		return nil, err
 	}

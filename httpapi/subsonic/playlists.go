@@ -36,11 +36,7 @@ func (c *Call) getPlaylists() (*Element, error) {
 }
 
 func (c *Call) getPlaylist() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	p, err := c.User.Playlist(id)
+	p, err := lookUp(c, "id", c.User.Playlist)
 	if err != nil {
 		return nil, err
 	}
@@ -76,11 +72,7 @@ func (c *Call) createPlaylist() (*Element, error) {
 }
 
 func (c *Call) updatePlaylist() (*Element, error) {
-	id, err := c.required("playlistId")
-	if err != nil {
-		return nil, err
-	}
-	p, err := c.User.Playlist(id)
+	p, err := lookUp(c, "playlistId", c.User.Playlist)
 	if err != nil {
 		return nil, err
 	}

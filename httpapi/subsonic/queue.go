@@ -122,11 +122,7 @@ func (c *Call) reportPlayback() (*Element, error) {
 			return nil, err
 		}
 	}
-	id, err := c.required("mediaId")
-	if err != nil {
-		return nil, err
-	}
-	m, err := c.User.Item(id)
+	m, err := lookUp(c, "mediaId", c.User.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -27,11 +27,7 @@ func (c *Call) getVideos() (*Element, error) {
 
 // getVideoInfo returns the subtitle and audio tracks of a film.
 func (c *Call) getVideoInfo() (*Element, error) {
-	id, err := c.required("id")
-	if err != nil {
-		return nil, err
-	}
-	m, err := c.User.Item(id)
+	m, err := lookUp(c, "id", c.User.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -79,9 +80,7 @@ func (w *Writer) ReadFrom(src io.Reader) (sent int64, err error) {
 // sendSpan sends one span of at most n bytes. The faster the client, the larger the span.
 func (w *Writer) sendSpan(body *Source, n int64) (int64, error) {
 	began := time.Now()
-	if w.span == 0 {
-		w.span = FirstSpan
-	}
+	w.span = cmp.Or(w.span, FirstSpan)
 	n, err := body.send(w.ResponseWriter, min(n, w.span))
 	if time.Since(began) > quickSpan {
 		w.span = minSpan

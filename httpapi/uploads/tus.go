@@ -224,10 +224,7 @@ func (c *call) sendImported(m upload.Named, size int64) error {
 
 // uploadName returns the file name from the metadata of an upload.
 func uploadName(meta map[string]string) string {
-	name := meta["filename"]
-	if name == "" {
-		name = meta["name"]
-	}
+	name := cmp.Or(meta["filename"], meta["name"])
 	return library.CleanName(name)
 }
 

@@ -1,6 +1,7 @@
 package uploads
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -87,10 +88,7 @@ func (w *tusWriter) refuse(status int) {
 		problem.Write(w.ResponseWriter, problem.Of(transfer.ErrUploadRevoked), w.call.ID())
 		return
 	}
-	detail := tusDetails[status]
-	if detail == "" {
-		detail = http.StatusText(status)
-	}
+	detail := cmp.Or(tusDetails[status], http.StatusText(status))
 	p := api.StatusProblem(status, "%s", detail)
 	if status == http.StatusServiceUnavailable || status == http.StatusLocked {
 		p.RetryAfter = problem.Unavailable.Retry

@@ -137,7 +137,8 @@ func (s *Syncer) read(ctx context.Context, f *folder) error {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", one.Content.Blob.Ref.Short(), err)
 		}
-		tags, _ := mediafile.ReadTags(readerAt{src}, src.Size(), media.Info{Container: media.Container(one.Content.Container), Kind: media.Audio})
+		song := media.Info{Container: media.Container(one.Content.Container), Kind: media.Audio}
+		tags, _ := mediafile.ReadTags(blobs.ReaderAt{ReadSeeker: src}, src.Size(), song)
 		one.embedded = tags.Get("cuesheet")
 		src.Close()
 	}
@@ -155,19 +156,4 @@ func (s *Syncer) bytesOf(ctx context.Context, blob blobs.Blob) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}
 	return data, nil
-}
-
-// readerAt adapts an [io.ReadSeeker] to [io.ReaderAt]. It is not safe for concurrent use.
-type readerAt struct{ io.ReadSeeker }
-
-// ReadAt implements [io.ReaderAt].
-func (r readerAt) ReadAt(b []byte, at int64) (int, error) {
-	if _, err := r.Seek(at, io.SeekStart); err != nil {
-		return 0, err
-	}
-	n, err := io.ReadFull(r, b)
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = io.EOF
-	}
-	return n, err
 }

@@ -3,6 +3,7 @@ package cuesheet
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 
@@ -30,9 +31,7 @@ func tracksOf(
 		}
 		tags := map[string]string{}
 		for _, some := range []map[string]string{album, s.Tags} {
-			for name, value := range some {
-				tags[name] = value
-			}
+			maps.Copy(tags, some)
 		}
 		track, _ := strconv.Atoi(s.Tags["track"]) // already validated as a number
 		name := fmt.Sprintf("Track %02d", track)
@@ -60,12 +59,8 @@ func albumOf(file *state.Media, sheet sidecar.Sheet, told []sidecar.SheetTrack) 
 	if disc := file.Song().Disc; disc > 0 {
 		tags["disc"] = strconv.Itoa(disc)
 	}
-	for name, value := range sheet.Tags {
-		tags[name] = value
-	}
-	if tags["album"] == "" {
-		tags["album"] = cmp.Or(title, stem(file.FileName()))
-	}
+	maps.Copy(tags, sheet.Tags)
+	tags["album"] = cmp.Or(tags["album"], title, stem(file.FileName()))
 	if by := sheet.Tags["album_artist"]; by != "" {
 		tags["artist"] = by
 	}

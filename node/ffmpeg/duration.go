@@ -23,14 +23,11 @@ func FullLength(in media.Info, kind media.MediaKind) float64 {
 	if film.Duration == 0 || hasSound && sound.Duration == 0 {
 		return in.Duration
 	}
-	return max(film.Start+film.Duration, sound.Start+sound.Duration) - start(film, sound, hasSound)
-}
-
-func start(film, sound media.Stream, hasSound bool) float64 {
+	start := film.Start
 	if hasSound {
-		return min(film.Start, sound.Start)
+		start = min(start, sound.Start)
 	}
-	return film.Start
+	return max(film.Start+film.Duration, sound.Start+sound.Duration) - start
 }
 
 // AACPacketSamples is the number of samples in an AAC packet.

@@ -134,10 +134,7 @@ func LogText(stderr string, paths ...string) string {
 		return r
 	}, stderr)
 	lines := strings.Split(strings.TrimSpace(stderr), "\n")
-	if len(lines) > logLines {
-		lines = lines[len(lines)-logLines:]
-	}
-	text := strings.Join(lines, "\n")
+	text := strings.Join(lines[max(0, len(lines)-logLines):], "\n")
 	if len(text) > logBytes {
 		text = strings.ToValidUTF8(text[len(text)-logBytes:], "")
 	}

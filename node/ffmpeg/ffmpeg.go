@@ -22,6 +22,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"runtime"
@@ -97,9 +98,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 		}
 		cfg.Tools = &tools
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve}
 	r.hardware.tools, r.hardware.log = r.tools, r.log
 	r.encoding = r.tools.launch()

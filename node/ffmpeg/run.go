@@ -267,12 +267,8 @@ var loaderLacksMemory = regexp.MustCompile("failed to map segment|cannot map zer
 
 // crashes reports whether state names a signal that a program causes itself.
 func crashes(state string) bool {
-	for _, signal := range []string{"segmentation fault", "bus error", "illegal instruction", "floating point exception", "aborted"} {
-		if strings.HasPrefix(state, "signal: "+signal) {
-			return true
-		}
-	}
-	return false
+	signals := []string{"segmentation fault", "bus error", "illegal instruction", "floating point exception", "aborted"}
+	return slices.ContainsFunc(signals, func(signal string) bool { return strings.HasPrefix(state, "signal: "+signal) })
 }
 
 // failure returns the error for an ffmpeg that failed without being stopped by us.

@@ -2,7 +2,6 @@ package ffmpeg
 
 import (
 	"io"
-	"os"
 	"runtime/debug"
 
 	"malla/node/media"
@@ -43,14 +42,12 @@ func (r *Runner) complete(f io.ReaderAt, size int64, info *media.Info) {
 
 // completeFile calls [Runner.complete] on the file at path, if it can be opened.
 func (r *Runner) completeFile(path string, info *media.Info) {
-	f, err := os.Open(path)
+	f, size, err := openSized(path)
 	if err != nil {
 		return
 	}
 	defer f.Close()
-	if st, err := f.Stat(); err == nil {
-		r.complete(f, st.Size(), info)
-	}
+	r.complete(f, size, info)
 }
 
 // FailOnPanic is like [Runner.RecoverParser] for work that must not be skipped silently.

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -110,9 +111,7 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 // absolute resolves once where a program is, so that a later change of PATH or
 // of the working folder cannot put another in its place.
 func absolute(name, given string) (string, error) {
-	if given == "" {
-		given = name
-	}
+	given = cmp.Or(given, name)
 	path, err := exec.LookPath(given)
 	if err != nil {
 		return "", fmt.Errorf("%w: no %s (install FFmpeg or specify its path)", ErrMissing, name)

@@ -25,6 +25,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/inplace"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/media/matroska"
 )
@@ -95,9 +96,7 @@ type Folders struct {
 // New returns a Folders that scans nothing until Run is called. Folders that an earlier process has
 // read are served without reading them again.
 func New(cfg Config) *Folders {
-	if cfg.Every == 0 {
-		cfg.Every = time.Hour
-	}
+	cfg.Every = cmp.Or(cfg.Every, time.Hour)
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
@@ -225,9 +224,7 @@ func (f *Folders) Run(ctx context.Context) error {
 				f.mu.Unlock()
 			}
 		}
-		select { // throttle: the state changes constantly, its folders rarely
-		case <-time.After(statePause):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, statePause) { // throttle: the state changes constantly, its folders rarely
 			return ctx.Err()
 		}
 		select {

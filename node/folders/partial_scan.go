@@ -93,9 +93,7 @@ func (l *scan) find() (alone bool) {
 	dirs := []string{"."}
 	if l.part != nil {
 		dirs = nil
-		for dir := range l.part {
-			dirs = append(dirs, dir)
-		}
+		dirs = slices.AppendSeq(dirs, maps.Keys(l.part))
 		slices.Sort(dirs)
 	}
 	for _, dir := range dirs {

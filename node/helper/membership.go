@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 )
 
 // A Membership is all that a helper stores about its mesh. None of it is secret: its credential is its own key.
@@ -45,7 +45,7 @@ func (m Membership) Save(dir string) error {
 	}
 	text, err := json.MarshalIndent(m, "", "\t")
 	if err == nil {
-		err = raftlog.WriteFile(membershipPath(dir), append(text, '\n'))
+		err = files.Replace(membershipPath(dir), append(text, '\n'))
 	}
 	if err != nil {
 		return fmt.Errorf("remember the mesh: %w", err)

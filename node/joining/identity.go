@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"malla/cluster/raftlog"
+	"malla/blobs/files"
 )
 
 // An Identity is how a node appears to its mesh. It is stored in the file node.json.
@@ -56,7 +56,7 @@ func (id Identity) Save(data string) error {
 	}
 	text, err := json.MarshalIndent(id, "", "\t")
 	if err == nil {
-		err = raftlog.WriteFile(identityPath(data), append(text, '\n'))
+		err = files.Replace(identityPath(data), append(text, '\n'))
 	}
 	if err != nil {
 		return fmt.Errorf("save this node's name and ports: %w", err)

@@ -1,6 +1,7 @@
 package media
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -45,10 +46,7 @@ func (s Stream) CodecString() string {
 	}
 	switch s.Codec {
 	case "h264":
-		profile := avcProfiles[s.Profile]
-		if profile == "" {
-			profile = "6400"
-		}
+		profile := cmp.Or(avcProfiles[s.Profile], "6400")
 		return fmt.Sprintf("avc1.%s%02x", profile, s.level(avcLevels))
 	case "hevc":
 		profile := "1.6"
@@ -109,10 +107,7 @@ func (s Stream) AVCLevel() int { return s.level(avcLevels) }
 
 // level returns the lowest of levels that suffices for the stream, or else the highest.
 func (s Stream) level(levels []level) int {
-	fps := s.FPS
-	if fps == 0 {
-		fps = DefaultFPS
-	}
+	fps := cmp.Or(s.FPS, DefaultFPS)
 	pixels := s.Width * s.Height
 	for _, l := range levels {
 		if pixels <= l.pixels && float64(pixels)*fps <= l.rate*1.01 {

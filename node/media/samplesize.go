@@ -1,6 +1,7 @@
 package media
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -41,8 +42,5 @@ func SamplesOf(codec, format string, bits int64) string {
 // SampleFormat returns the sample format of lossless audio, or "" for lossy audio. Records stored by
 // earlier versions lack it; for those it assumes 24 bits, which is enough for real files.
 func (s Stream) SampleFormat() string {
-	if s.Samples != "" {
-		return s.Samples
-	}
-	return SamplesOf(s.Codec, "", 24)
+	return cmp.Or(s.Samples, SamplesOf(s.Codec, "", 24))
 }

@@ -1,6 +1,7 @@
 package metadata
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -49,9 +50,7 @@ var titleAndYear = regexp.MustCompile(`^(.*?\S)(?:\s+((?:1[89]|20)\d\d)|\s*\(((?
 // queriesFor returns the searches for what the owner of s has typed, the most promising first. A
 // typed year replaces that of s.
 func queriesFor(s library.Subject, typed string) []titleQuery {
-	if typed == "" {
-		typed = s.Title
-	}
+	typed = cmp.Or(typed, s.Title)
 	anyYear := titleQuery{s.Kind, typed, 0}
 	switch parts := titleAndYear.FindStringSubmatch(typed); {
 	case parts == nil || typed == s.Title:

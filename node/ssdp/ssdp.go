@@ -15,6 +15,7 @@
 package ssdp
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net"
@@ -73,9 +74,7 @@ const rescan = 10 * time.Second
 
 // Run announces the device on all home networks, including those that appear later, until ctx ends.
 func Run(ctx context.Context, cfg Config) error {
-	if cfg.Look == 0 {
-		cfg.Look = 2 * time.Second
-	}
+	cfg.Look = cmp.Or(cfg.Look, 2*time.Second)
 	type speech struct {
 		end  context.CancelFunc
 		over chan struct{}

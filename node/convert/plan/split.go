@@ -211,10 +211,7 @@ func (s Splitter) cut(from int, wish, lead float64) int {
 			best = keys[next].Picture
 		}
 	}
-	if best == 0 {
-		return all
-	}
-	return best
+	return cmp.Or(best, all)
 }
 
 // mayEnd reports whether a segment that starts at from may end at a frame, if the video ends at all.

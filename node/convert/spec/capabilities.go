@@ -1,6 +1,11 @@
 package spec
 
-import "malla/node/media"
+import (
+	"cmp"
+	"maps"
+
+	"malla/node/media"
+)
 
 // Capabilities lists what a format can store besides its video and main audio.
 type Capabilities struct {
@@ -27,9 +32,7 @@ func texts(encoder string, except map[string]string) map[string]string {
 	for _, codec := range media.TextCodecs {
 		to[codec] = encoder
 	}
-	for codec, own := range except {
-		to[codec] = own
-	}
+	maps.Copy(to, except)
 	return to
 }
 
@@ -55,8 +58,5 @@ var (
 
 // EncoderOf returns the encoder for subtitles of a codec, or "" if they cannot be kept.
 func (c Capabilities) EncoderOf(codec string) string {
-	if encoder := c.texts[codec]; encoder != "" {
-		return encoder
-	}
-	return c.bitmaps[codec]
+	return cmp.Or(c.texts[codec], c.bitmaps[codec])
 }

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/files"
 	"malla/cluster/joincode"
-	"malla/cluster/raftlog"
 	"malla/cluster/state"
 )
 
@@ -57,7 +57,7 @@ func (in *Invitation) write(f invitationFile) error {
 	f.Seed = in.seed
 	text, err := json.MarshalIndent(f, "", "\t")
 	if err == nil {
-		err = raftlog.WriteFile(in.path, text)
+		err = files.Replace(in.path, text)
 	}
 	if err != nil {
 		return fmt.Errorf("remember the invited computers: %w", err)

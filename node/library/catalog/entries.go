@@ -248,10 +248,7 @@ func seriesOf(episodes []*Entry) (all []*Entry) {
 
 func viewingOrder(a, b *Video) int {
 	season := func(v *Video) int {
-		if v.Season == 0 { // specials come last
-			return 1 << 20
-		}
-		return v.Season
+		return cmp.Or(v.Season, 1<<20) // specials come last
 	}
 	if n := cmp.Or(cmp.Compare(season(a), season(b)), cmp.Compare(a.Episode, b.Episode), cmp.Compare(a.Date, b.Date)); n != 0 {
 		return n

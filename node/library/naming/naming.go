@@ -62,9 +62,7 @@ func Parse(path string, next int) Title {
 			t = r.file(file)
 		}
 	}
-	if t.Title == "" { // for example, an episode that does not name its series
-		t.Title = file
-	}
+	t.Title = cmp.Or(t.Title, file) // for example, an episode that does not name its series
 	return t
 }
 

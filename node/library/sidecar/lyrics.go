@@ -1,6 +1,7 @@
 package sidecar
 
 import (
+	"cmp"
 	"io"
 	"regexp"
 	"slices"
@@ -39,9 +40,7 @@ func ParseLyrics(data []byte, language string) (lines []Line, timed bool) {
 			if m == nil {
 				break
 			}
-			if m[3] == "" {
-				m[3] = "0"
-			}
+			m[3] = cmp.Or(m[3], "0")
 			when = append(when, milliseconds([]string{"", m[1], m[2], m[3]}))
 			text = strings.TrimSpace(text[len(m[0]):])
 		}

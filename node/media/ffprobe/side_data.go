@@ -1,6 +1,7 @@
 package ffprobe
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"slices"
@@ -37,9 +38,7 @@ func addSideData(s *media.Stream, d sideData) {
 	case "Spherical Mapping":
 		addSphere(s, d)
 	case "Stereo 3D":
-		if s.Stereo == "" {
-			s.Stereo = stereoTypes[d["type"]][d["inverted"].Count(1)]
-		}
+		s.Stereo = cmp.Or(s.Stereo, stereoTypes[d["type"]][d["inverted"].Count(1)])
 	case "Mastering display metadata":
 		units := func(name string, per, most float64) float64 { return min(math.Round(d[name].Ratio("/")*per), most) }
 		for i, name := range []string{"green_x", "green_y", "blue_x", "blue_y", "red_x", "red_y", "white_point_x", "white_point_y"} {

@@ -119,9 +119,7 @@ func (s Stream) stream(c media.Container) media.Stream {
 				st.Title = value.Line(media.MaxTitleBytes)
 			}
 		case "duration":
-			if st.Duration == 0 {
-				st.Duration = value.Clock()
-			}
+			st.Duration = cmp.Or(st.Duration, value.Clock())
 		case "stereo_mode":
 			st.Stereo = stereoMode(value)
 		case "alpha_mode": // VP8 and VP9 store alpha separately

@@ -2,6 +2,7 @@ package id3
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"slices"
@@ -34,9 +35,7 @@ func (t *Tag) text(name string, encoding byte, b []byte) error {
 		name = value
 	case "COMM", "COM":
 		name = value
-		if name == "" {
-			name = "comment"
-		}
+		name = cmp.Or(name, "comment")
 	case "USLT":
 		name = "lyrics-"
 		if value != "" {

@@ -35,14 +35,10 @@ func CorrectTags(r *binio.Reader, i *media.Info) {
 	from := map[string]media.Text{}
 	switch {
 	case i.Kind == media.Audio && own["title"] != "":
-		for name, value := range of {
-			from[name] = value
-		}
+		maps.Copy(from, of)
 		delete(from, "part_number")
 		from["album"], from["album_artist"] = cmp.Or(of["album"], of["title"]), cmp.Or(of["album_artist"], of["artist"])
-		for name, value := range own {
-			from[name] = value
-		}
+		maps.Copy(from, own)
 	case i.Kind == media.Audio: // the gain of an Opus track stays with the track
 		from["r128_track_gain"], from["r128_album_gain"] = own["r128_track_gain"], own["r128_album_gain"]
 	case i.Kind == media.Video && (levels[seasonLevel] != nil || levels[collectionLevel] != nil):

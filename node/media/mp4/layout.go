@@ -1,6 +1,7 @@
 package mp4
 
 import (
+	"cmp"
 	"encoding/binary"
 	"io"
 
@@ -88,9 +89,7 @@ func PacketSpan(r *binio.Reader) (s media.Span) {
 			continue
 		}
 		s.To = a.to
-		if s.From == 0 {
-			s.From = a.from
-		}
+		s.From = cmp.Or(s.From, a.from)
 	}
 	return s
 }

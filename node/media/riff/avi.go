@@ -2,6 +2,7 @@ package riff
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"io"
 
@@ -30,9 +31,7 @@ func AVILayout(r io.ReaderAt) (demux.Layout, error) {
 		switch kind, list := string(head[:4]), string(head[8:]); {
 		case kind == "LIST" && list == "movi":
 			lay.Head = append(lay.Head, media.Span{From: pos, To: pos + 12})
-			if lay.First == 0 {
-				lay.First = pos
-			}
+			lay.First = cmp.Or(lay.First, pos)
 		case kind == "RIFF": // OpenDML: the indexes are spread over the file
 			lay.Whole, lay.Uncuttable = true, ""
 			return lay, nil

@@ -1,6 +1,7 @@
 package subtitle
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -60,10 +61,7 @@ func alignmentIn(text string, usual alignment) alignment {
 }
 
 func (a alignment) or(other alignment) alignment {
-	if a == 0 {
-		return other
-	}
-	return a
+	return cmp.Or(a, other)
 }
 
 func (a alignment) side() Place { return []Place{" align:left", "", " align:right"}[(a-1)%3] }

@@ -3,6 +3,7 @@ package transcode
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync/atomic"
 
@@ -116,10 +117,8 @@ func silentMP3(rate, channels int) []byte {
 	const hertz, mono = 1, 3
 	frame := make([]byte, MP3Frames.Size(rate))
 	frame[0], frame[1] = 0xff, 0xfb
-	for i, r := range FrameRates {
-		if r == rate {
-			frame[2] = byte((i+1)<<4 | hertz<<2)
-		}
+	if i := slices.Index(FrameRates, rate); i >= 0 {
+		frame[2] = byte((i+1)<<4 | hertz<<2)
 	}
 	if channels == 1 {
 		frame[3] = mono << 6

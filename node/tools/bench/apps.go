@@ -11,7 +11,6 @@ import (
 	"math"
 	"net/http"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -56,21 +55,12 @@ func (p *population) sing(songs int) {
 
 // apps has a music app read a large library, and begin a song.
 func apps(ctx context.Context, s settings, out *report) (err error) {
-	m, err := mesh.Start(ctx, mesh.Config{
-		Program: s.program, Nodes: 1, Dir: filepath.Join(s.dir, "apps"), Flags: []string{"--reserve", "64MB"},
-		Prepare: func(data string) error {
-			return populate(data, allBytes(), func(p *population) { p.sing(appSongs) })
-		},
-	})
+	m, _, err := s.startPopulated(ctx, mesh.Config{Dir: filepath.Join(s.dir, "apps")}, allBytes(), func(p *population) { p.sing(appSongs) })
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	client := &httpapi.Client{Base: m.URL(0)}
-	if _, err := client.Login(ctx, stateUser, statePassword); err != nil {
-		return err
-	}
-	made, err := client.AddApp(ctx, httpapi.NewApp{Name: "bench"})
+	made, err := m.user.AddApp(ctx, httpapi.NewApp{Name: "bench"})
 	if err != nil {
 		return err
 	}
@@ -79,7 +69,7 @@ func apps(ctx context.Context, s settings, out *report) (err error) {
 	if err != nil {
 		return err
 	}
-	asIs, smaller, err := app.beginSong(ctx, s, client)
+	asIs, smaller, err := app.beginSong(ctx, s, m.user)
 	if err != nil {
 		return err
 	}
@@ -175,33 +165,24 @@ func (a *musicApp) readLibrary(ctx context.Context) (pages []float64, whole time
 
 // beginSong returns after how many ms an app has the first bytes of a song: as it is, and in
 // MP3 of several bit rates, none of which was made before.
-func (a *musicApp) beginSong(ctx context.Context, s settings, client *httpapi.Client) (asIs, smaller []float64, err error) {
+func (a *musicApp) beginSong(ctx context.Context, s settings, u *user) (asIs, smaller []float64, err error) {
 	path := filepath.Join(s.dir, "song.flac")
 	if err := ffmpeg(ctx, "-f", "lavfi", "-i",
 		fmt.Sprintf("aevalsrc=0.3*sin(2*PI*330*t)+0.05*random(0):s=44100:d=%d,aformat=s16", songTime), path); err != nil {
 		return nil, nil, err
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
-		return nil, nil, err
-	}
-	done, err := client.Upload(ctx, "song.flac", file, info.Size(), nil)
+	song, err := u.sendLarge(ctx, path)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, rate := range []int{64, 80, 96, 112, 128, 160, 192, 224, 256, 320} {
 		began := time.Now()
-		if _, err := a.ask(ctx, "stream", appBeginning, url.Values{"id": {done.Item.ID}}); err != nil {
+		if _, err := a.ask(ctx, "stream", appBeginning, url.Values{"id": {song.ID}}); err != nil {
 			return nil, nil, err
 		}
 		asIs = append(asIs, took(began))
 		began = time.Now()
-		if _, err := a.ask(ctx, "stream", appBeginning, url.Values{"id": {done.Item.ID}, "maxBitRate": {strconv.Itoa(rate)}}); err != nil {
+		if _, err := a.ask(ctx, "stream", appBeginning, url.Values{"id": {song.ID}, "maxBitRate": {strconv.Itoa(rate)}}); err != nil {
 			return nil, nil, err
 		}
 		smaller = append(smaller, took(began))

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -182,9 +181,8 @@ func timeOf(f func() error) (float64, error) {
 
 // copyDurably is dd until the copy is on the disk. It is removed again.
 func copyDurably(ctx context.Context, from, to string) error {
-	text, err := exec.CommandContext(ctx, "dd", "if="+from, "of="+to, "bs=1M", "conv=fsync").CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("dd: %w: %s", err, bytes.TrimSpace(text))
+	if err := runCommand(exec.CommandContext(ctx, "dd", "if="+from, "of="+to, "bs=1M", "conv=fsync")); err != nil {
+		return err
 	}
 	return os.Remove(to)
 }

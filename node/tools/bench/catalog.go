@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -242,24 +240,11 @@ func newViewer(ctx context.Context, base string) (*viewer, error) {
 }
 
 func (v *viewer) ask(ctx context.Context, method, path, body string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, method, v.client.Base+path, strings.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	req.Header = http.Header{"Authorization": {"Bearer " + v.client.Token}, "Content-Type": {"application/json"}}
+	header := http.Header{"Authorization": {"Bearer " + v.client.Token}, "Content-Type": {"application/json"}}
 	if strings.HasPrefix(path, "/jellyfin/") {
-		req.Header.Set("Authorization", v.app)
+		header.Set("Authorization", v.app)
 	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer res.Body.Close()
-	text, err := io.ReadAll(res.Body)
-	if err == nil && res.StatusCode >= http.StatusBadRequest {
-		err = fmt.Errorf("%s %s: %s: %s", method, path, res.Status, text)
-	}
-	return text, err
+	return request{method, v.client.Base + path, body, header}.answer(ctx)
 }
 
 // write edits a song, a film or an episode, in turn.
@@ -280,17 +265,4 @@ func (v *viewer) liveHeap(ctx context.Context) (float64, error) {
 		return 0, errors.Join(errors.New("the node does not tell the size of its heap"), err)
 	}
 	return strconv.ParseFloat(string(found[1]), 64)
-}
-
-var anonymousInUse = regexp.MustCompile(`RssAnon:\s+(\d+) kB`)
-
-// anonymousMemory returns the bytes that a process has in memory, except those that are backed by files.
-func anonymousMemory(pid int) (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	found := anonymousInUse.FindSubmatch(text)
-	if found == nil {
-		return 0, errors.Join(errors.New("the system does not tell the memory of a process"), err)
-	}
-	kB, err := strconv.ParseFloat(string(found[1]), 64)
-	return kB * 1024, err
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"malla/node/convert/encode"
@@ -28,10 +27,8 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 	long, output := filepath.Join(s.dir, "long.mkv"), filepath.Join(s.dir, "checked")
 	defer os.Remove(long)
 	defer os.Remove(output)
-	repeat := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-stream_loop", "59", "-i", film,
-		"-c:v", "copy", "-af", "aresample=async=1", "-c:a", "aac", "-aac_coder", "fast", long)
-	if said, err := repeat.CombinedOutput(); err != nil {
-		return fmt.Errorf("ffmpeg: %w: %s", err, said)
+	if err := ffmpeg(ctx, "-stream_loop", "59", "-i", film, "-c:v", "copy", "-af", "aresample=async=1", "-c:a", "aac", "-aac_coder", "fast", long); err != nil {
+		return err
 	}
 	rows := [][]string{{"conversion", "its CPU", "check", "share", "verdict"}}
 	for _, c := range []struct{ name, input, format, options string }{
@@ -50,7 +47,7 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 		if p.Info, err = runner.Probe(ctx, p.Input); err != nil {
 			return err
 		}
-		if err := readThrough(p.Input); err != nil {
+		if err := readInto(io.Discard, p.Input); err != nil { // into the page cache, so that waiting for the disk does not count as CPU time
 			return err
 		}
 		done, err := encode.New(runner).Convert(ctx, p, nil)
@@ -65,13 +62,13 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 	return nil
 }
 
-// readThrough brings a file into the page cache, so that waiting for the disk does not count as CPU time.
-func readThrough(path string) error {
+// readInto writes a file to w.
+func readInto(w io.Writer, path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	_, err = io.Copy(io.Discard, f)
+	_, err = io.Copy(w, f)
 	return err
 }

@@ -80,11 +80,7 @@ func shortSongs(ctx context.Context, s settings, out *report) error {
 func probeLoop(ctx context.Context, songs []string) (time.Duration, error) {
 	cmd := exec.CommandContext(ctx, "xargs", "-0", fmt.Sprintf("-P%d", runtime.NumCPU()), "-n1", "ffprobe", "-v", "error", "-show_format", "-show_streams")
 	cmd.Stdin = strings.NewReader(strings.Join(songs, "\x00"))
-	began := time.Now()
-	if err := cmd.Run(); err != nil {
-		return 0, fmt.Errorf("xargs ffprobe: %w", err)
-	}
-	return time.Since(began), nil
+	return timed(cmd.Run)
 }
 
 // brought is how long songs took until all were there, and the seconds of processor time that
@@ -101,10 +97,7 @@ func (s settings) client(ctx context.Context, server string) (command func(input
 		cmd := exec.CommandContext(ctx, s.program, args...)
 		cmd.Env = append(os.Environ(), "HOME="+home, "XDG_CONFIG_HOME="+home)
 		cmd.Stdin = strings.NewReader(input)
-		if said, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("malla %s: %w: %s", args[0], err, said)
-		}
-		return nil
+		return runCommand(cmd)
 	}
 	return command, command(statePassword, "login", stateUser, "--server", server, "--password-stdin")
 }

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"malla/httpapi"
@@ -160,21 +159,16 @@ func readBy(ctx context.Context, url string, connections int, size int64) error 
 	if connections == 1 {
 		return read(ctx, newReading(), url, 0, size)
 	}
-	errs := make([]error, connections)
-	var all sync.WaitGroup
-	for i := range connections {
-		all.Go(func() {
-			c := newReading()
-			part := size / int64(connections)
-			for round := range spread {
-				// Each round at another place, so that no two read the same at once.
-				from := int64((i+round*connections/spread)%connections) * part
-				errs[i] = errors.Join(errs[i], read(ctx, c, url, from, part))
-			}
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	return atOnce(connections, func(i int) (err error) {
+		c := newReading()
+		part := size / int64(connections)
+		for round := range spread {
+			// Each round at another place, so that no two read the same at once.
+			from := int64((i+round*connections/spread)%connections) * part
+			err = errors.Join(err, read(ctx, c, url, from, part))
+		}
+		return err
+	})
 }
 
 // readRanges reads n ranges at random places and returns the seconds that each

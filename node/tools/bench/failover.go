@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 	"time"
 
 	"malla/blobs/retry"
@@ -60,19 +59,15 @@ func (r *rig) failover(ctx context.Context) (float64, error) {
 	}
 	began := time.Now()
 	took := make([]float64, r.Len())
-	errs := make([]error, r.Len())
-	var all sync.WaitGroup
-	for i := range r.Len() {
+	err = atOnce(r.Len(), func(i int) error {
 		if i == leader {
-			continue
+			return nil
 		}
-		all.Go(func() {
-			errs[i] = r.user.share(ctx, r.URL(i))
-			took[i] = time.Since(began).Seconds()
-		})
-	}
-	all.Wait()
-	if err := errors.Join(errs...); err != nil {
+		err := r.user.share(ctx, r.URL(i))
+		took[i] = time.Since(began).Seconds()
+		return err
+	})
+	if err != nil {
 		return 0, err
 	}
 	if err := r.Restart(leader); err != nil {

@@ -152,7 +152,12 @@ func (u *user) crowd(ctx context.Context, path string, films int) error {
 			return err
 		}
 	}
-	asked, err := u.ConvertAll(ctx, names, httpapi.ConvertRequest{OutputFormat: "webm"})
+	return u.convertAll(ctx, names, "webm")
+}
+
+// convertAll asks for jobs with one request, which must accept all of them.
+func (u *user) convertAll(ctx context.Context, names []string, format string) error {
+	asked, err := u.ConvertAll(ctx, names, httpapi.ConvertRequest{OutputFormat: format})
 	if err != nil {
 		return err
 	}

@@ -47,16 +47,12 @@ func (p *processors) Run(ctx context.Context) {
 
 // children returns the children of every process, and forgets runs that have ended.
 func (p *processors) children() map[int][]int {
-	entries, _ := os.ReadDir("/proc") // it returns what it could read
 	parents, children := map[int]int{}, map[int][]int{}
-	for _, e := range entries {
-		pid, err := strconv.Atoi(e.Name())
-		if err != nil {
-			continue
-		}
+	for _, name := range numbers() {
+		pid, _ := strconv.Atoi(name) // it has only digits
 		parent, known := p.parents[pid]
 		if !known {
-			fields, err := statOf(e.Name())
+			fields, err := statOf(name)
 			if err != nil {
 				continue // it has ended
 			}

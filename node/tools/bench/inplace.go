@@ -5,12 +5,12 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"malla/blobs/retry"
 	"malla/httpapi"
@@ -70,31 +70,12 @@ func inPlace(ctx context.Context, s settings, songs []string, out *report) (err 
 
 // hashAll reads files as fast as this machine can.
 func hashAll(paths []string) error {
-	var all sync.WaitGroup
-	work, failed := make(chan string), make(chan error, len(paths))
-	for range runtime.NumCPU() {
-		all.Go(func() {
-			for path := range work {
-				f, err := os.Open(path)
-				if err == nil {
-					_, err = io.Copy(sha256.New(), f)
-					err = errors.Join(err, f.Close())
-				}
-				failed <- err
-			}
-		})
-	}
+	var all errgroup.Group
+	all.SetLimit(runtime.NumCPU())
 	for _, path := range paths {
-		work <- path
+		all.Go(func() error { return readInto(sha256.New(), path) })
 	}
-	close(work)
-	all.Wait()
-	close(failed)
-	var err error
-	for one := range failed {
-		err = errors.Join(err, one)
-	}
-	return err
+	return all.Wait()
 }
 
 // serve returns how long a node takes until all songs of a folder are in the library, and then

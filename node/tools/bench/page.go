@@ -86,20 +86,12 @@ func pagePart(ctx context.Context, s settings, out *report) error {
 // largeLibraryPage measures the page of a large library, while others upload.
 func largeLibraryPage(ctx context.Context, s settings, out *report) (err error) {
 	chunks, contents := jingles()
-	m, err := mesh.Start(ctx, mesh.Config{
-		Program: s.program, Nodes: 1, Dir: filepath.Join(s.dir, "page"), Flags: []string{"--reserve", "64MB"},
-		Prepare: func(data string) error {
-			return populate(data, chunks, func(p *population) { p.collect(contents) })
-		},
-	})
+	m, _, err := s.startPopulated(ctx, mesh.Config{Dir: filepath.Join(s.dir, "page")}, chunks, func(p *population) { p.collect(contents) })
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	client := &httpapi.Client{Base: m.URL(0)}
-	if _, err := client.Login(ctx, stateUser, statePassword); err != nil {
-		return err
-	}
+	client := m.user.Client
 	if err := mesh.Looked(ctx, client, httpapi.MediaQuery{Kind: "audio", Limit: pageJingles},
 		func(m httpapi.Media) bool { return m.Waveform != "" }); err != nil {
 		return err

@@ -44,10 +44,9 @@ func (s settings) filmInFullHD(ctx context.Context) (string, error) {
 	}
 	film := filepath.Join(s.cache, "film-real-1080p.mkv")
 	return film, testmedia.Cached(ctx, film, func(ctx context.Context, path string) error {
-		_, err := timedCommand(exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", source, "-vf",
+		return ffmpeg(ctx, "-i", source, "-vf",
 			"scale=1920:1080,setsar=1,noise=alls=4:allf=t", "-c:v", "libx265", "-preset", "ultrafast", "-b:v", "10M", "-x265-params", "log-level=error",
-			"-f", "matroska", path))
-		return err
+			"-f", "matroska", path)
 	})
 }
 

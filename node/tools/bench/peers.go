@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // A task is one row of the comparison with other servers.
@@ -138,17 +139,19 @@ func (t timings) rows(out *report) [][]string {
 	return rows
 }
 
-// together runs work so many times at once, and returns the seconds until all have ended.
+// atOnce runs work so many times at once, and returns when all have ended.
+func atOnce(n int, work func(i int) error) error {
+	errs := make([]error, n)
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() { errs[i] = work(i) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
+}
+
+// together is like [atOnce], and returns the seconds that it took.
 func together(n int, work func(i int) error) (float64, error) {
-	took, err := timed(func() (err error) {
-		ended := make(chan error, n)
-		for i := range n {
-			go func() { ended <- work(i) }()
-		}
-		for range n {
-			err = errors.Join(err, <-ended)
-		}
-		return err
-	})
+	took, err := timed(func() error { return atOnce(n, work) })
 	return took.Seconds(), err
 }

@@ -66,21 +66,23 @@ func fileContestants(s settings) []contestant {
 	}
 }
 
+// rclone returns the command that serves a folder, for [withServer].
+func rclone(program, dir string, args ...string) func(addr string) *exec.Cmd {
+	return func(addr string) *exec.Cmd {
+		return exec.Command(program, append(append([]string{"serve"}, args...), dir, "--addr", addr, "--log-level", "ERROR")...)
+	}
+}
+
 func rcloneFiles(ctx context.Context, program, dir string) (map[task]float64, error) {
 	times := map[task]float64{}
-	serve := func(args ...string) func(string) *exec.Cmd {
-		return func(addr string) *exec.Cmd {
-			return exec.Command(program, append(append([]string{"serve"}, args...), dir, "--addr", addr, "--log-level", "ERROR")...)
-		}
-	}
-	err := withServer(ctx, serve("webdav"), func(url string) error {
+	err := withServer(ctx, rclone(program, dir, "webdav"), func(url string) error {
 		dav := fileServer{url + "/", "MKCOL", func(*http.Request, []byte) error { return nil }}
 		return errors.Join(dav.write(ctx, times, davOne, 1), dav.write(ctx, times, davMany, peerClients))
 	})
 	if help, _ := exec.CommandContext(ctx, program, "serve", "--help").Output(); err != nil || !bytes.Contains(help, []byte(" s3 ")) { // from version 1.65 on
 		return times, err
 	}
-	return times, withServer(ctx, serve("s3", "--auth-key", peerKey+","+peerSecret), func(url string) error {
+	return times, withServer(ctx, rclone(program, dir, "s3", "--auth-key", peerKey+","+peerSecret), func(url string) error {
 		return fileServer{url + "/", http.MethodPut, signS3(peerKey, peerSecret)}.write(ctx, times, s3Many, peerClients)
 	})
 }

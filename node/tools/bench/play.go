@@ -5,18 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"sort"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"malla/blobs/retry"
@@ -128,7 +124,7 @@ func (s settings) largeFilm(ctx context.Context) (string, error) {
 		if err := testmedia.Films["scenes"](ctx, source, 1080, playPiece); err != nil {
 			return err
 		}
-		if err := command(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", source, "-c:v", "libx265", "-preset", "ultrafast", "-b:v", "6M",
+		if err := ffmpeg(ctx, "-i", source, "-c:v", "libx265", "-preset", "ultrafast", "-b:v", "6M",
 			"-maxrate", "12M", "-bufsize", "12M", "-x265-params", "log-level=error:keyint=50:open-gop=0", "-c:a", "ac3", piece); err != nil {
 			return err
 		}
@@ -137,20 +133,13 @@ func (s settings) largeFilm(ctx context.Context) (string, error) {
 			return err
 		}
 		again := max(0, int64(s.size)*1e6/info.Size()-1)
-		return command(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-stream_loop", fmt.Sprint(again), "-i", piece, "-c", "copy", path)
+		return ffmpeg(ctx, "-stream_loop", fmt.Sprint(again), "-i", piece, "-c", "copy", path)
 	})
-}
-
-func command(ctx context.Context, name string, args ...string) error {
-	if said, err := exec.CommandContext(ctx, name, args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w: %s", name, err, said)
-	}
-	return nil
 }
 
 // bareClip is what somebody types who wants to see three seconds of the film.
 func bareClip(ctx context.Context, film string, at float64) error {
-	return command(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-ss", fmt.Sprint(at), "-i", film, "-t", "3", "-an", "-vf", "scale=-2:720",
+	return ffmpeg(ctx, "-ss", fmt.Sprint(at), "-i", film, "-t", "3", "-an", "-vf", "scale=-2:720",
 		"-c:v", "libx264", "-preset", "veryfast", "-crf", "23", "-f", "mp4", "-movflags", "frag_keyframe+empty_moov", "pipe:1")
 }
 
@@ -203,19 +192,7 @@ func (w *watcher) get(ctx context.Context, node int, part string) (string, error
 	if _, query, _ := strings.Cut(part, "?"); query == "" {
 		part += "?" + w.query
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, w.rig.URL(node%w.rig.Len())+"/media/"+url.PathEscape(w.item.ID)+"/hls/"+part, nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	data, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: status %d: %.200s", strings.SplitN(part, "?", 2)[0], resp.StatusCode, data)
-	}
+	data, err := request{url: w.rig.URL(node%w.rig.Len()) + "/media/" + url.PathEscape(w.item.ID) + "/hls/" + part}.answer(ctx)
 	return string(data), err
 }
 
@@ -226,26 +203,23 @@ func (w *watcher) start(ctx context.Context, at float64) error {
 	if _, err := w.get(ctx, node, "master.m3u8"); err != nil {
 		return err
 	}
-	return both(func() error { return w.track(ctx, node, "v720", at, true) }, func() error { return w.track(ctx, node, w.sound(), at, true) })
+	return w.tracks(ctx, node, at, true)
 }
 
 // seek reads what it reads where it knows the playlists.
 func (w *watcher) seek(ctx context.Context, at float64) error {
 	w.asked++
 	node := w.asked
-	return both(func() error { return w.track(ctx, node, "v720", at, false) }, func() error { return w.track(ctx, node, w.sound(), at, false) })
+	return w.tracks(ctx, node, at, false)
 }
 
 // sound is the name of the film's first sound track.
 func (w *watcher) sound() string { return "a1" }
 
-func both(one, other func() error) error {
-	var second error
-	var wait sync.WaitGroup
-	wait.Go(func() { second = other() })
-	first := one()
-	wait.Wait()
-	return errors.Join(first, second)
+// tracks reads the video and the audio at once.
+func (w *watcher) tracks(ctx context.Context, node int, at float64, fresh bool) error {
+	names := []string{"v720", w.sound()}
+	return atOnce(len(names), func(i int) error { return w.track(ctx, node, names[i], at, fresh) })
 }
 
 func (w *watcher) track(ctx context.Context, node int, name string, at float64, fresh bool) error {
@@ -308,13 +282,8 @@ func (w *watcher) crowd(ctx context.Context) (float64, error) {
 		return 0, err
 	}
 	at := w.somewhere()
-	var wait sync.WaitGroup
-	failed := make([]error, playCrowd)
-	for n := range playCrowd {
-		wait.Go(func() { failed[n] = w.track(ctx, n, "v480", at, false) })
-	}
-	wait.Wait()
-	if err := errors.Join(append(failed, w.calm(ctx))...); err != nil {
+	err = atOnce(playCrowd, func(n int) error { return w.track(ctx, n, "v480", at, false) })
+	if err := errors.Join(err, w.calm(ctx)); err != nil {
 		return 0, err
 	}
 	after, err := w.runs(ctx)
@@ -351,16 +320,7 @@ var made = regexp.MustCompile(`(?m)^malla_stream_making_seconds_count (\S+)$`)
 // runs is how often the nodes have run FFmpeg for players.
 func (w *watcher) runs(ctx context.Context) (sum float64, err error) {
 	for i := range w.rig.Len() {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, w.rig.URL(i)+"/metrics", nil)
-		if err != nil {
-			return 0, err
-		}
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return 0, err
-		}
-		text, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
+		text, err := request{url: w.rig.URL(i) + "/metrics"}.answer(ctx)
 		if err != nil {
 			return 0, err
 		}

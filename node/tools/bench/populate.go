@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/base64"
@@ -16,6 +17,8 @@ import (
 	"malla/blobs"
 	"malla/cluster"
 	"malla/cluster/state"
+	"malla/httpapi"
+	"malla/node/tools/mesh"
 )
 
 // The account that owns the many items.
@@ -28,6 +31,28 @@ const (
 func users(items int) int { return max(2, items/100) }
 
 func itemName(n int) string { return fmt.Sprintf("film %07d.mp4", n) }
+
+// startPopulated starts one node after [populate], and signs in as the owner of the items. It also returns how long the node took to get ready.
+func (s settings) startPopulated(ctx context.Context, cfg mesh.Config, chunks [][]byte, fill func(*population)) (*rig, time.Duration, error) {
+	var started time.Time
+	cfg.Program, cfg.Nodes, cfg.Flags = s.program, 1, append([]string{"--reserve", "64MB"}, cfg.Flags...)
+	cfg.Prepare = func(data string) error {
+		err := populate(data, chunks, fill)
+		started = time.Now()
+		return err
+	}
+	m, err := mesh.Start(ctx, cfg)
+	if err != nil {
+		return nil, 0, err
+	}
+	ready := time.Since(started)
+
+	owner := &user{&httpapi.Client{Base: m.URL(0)}}
+	if _, err := owner.Login(ctx, stateUser, statePassword); err != nil {
+		return nil, 0, errors.Join(err, m.Close())
+	}
+	return &rig{m, owner}, ready, nil
+}
 
 // populate gives a node that was never started a mesh of its own, with what fill does
 // there and those chunks. By requests that would take hours.

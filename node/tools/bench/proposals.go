@@ -185,21 +185,16 @@ func (m *members) follower(ctx context.Context) (string, error) {
 
 // status asks a member who leads, and who it is.
 func status(ctx context.Context, addr string) (leader, id string, err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+addr+"/v3/maintenance/status", strings.NewReader("{}"))
+	text, err := request{method: http.MethodPost, url: "http://" + addr + "/v3/maintenance/status", body: "{}"}.answer(ctx)
 	if err != nil {
 		return "", "", err
 	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return "", "", err
-	}
-	defer res.Body.Close()
 	var s struct {
 		Header struct {
 			Member string `json:"member_id"`
 		} `json:"header"`
 		Leader string `json:"leader"`
 	}
-	err = json.NewDecoder(res.Body).Decode(&s)
+	err = json.Unmarshal(text, &s)
 	return s.Leader, s.Header.Member, err
 }

@@ -7,12 +7,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"malla/blobs/retry"
-	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -68,11 +67,7 @@ func shellLoop(ctx context.Context, dir string, names []string) (time.Duration, 
 	cmd := exec.CommandContext(ctx, "xargs", fmt.Sprintf("-P%d", queueSlots), "-I{}",
 		"ffmpeg", "-nostdin", "-v", "error", "-y", "-i", "{}", "-c:a", "libmp3lame", "-b:a", "192k", "{}.mp3")
 	cmd.Dir, cmd.Stdin = dir, strings.NewReader(strings.Join(names, "\n"))
-	began := time.Now()
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("xargs ffmpeg: %w: %s", err, said)
-	}
-	return time.Since(began), nil
+	return timed(func() error { return runCommand(cmd) })
 }
 
 // drain uploads the songs, asks for all of them, and returns how long it takes
@@ -89,15 +84,9 @@ func (s settings) drain(ctx context.Context, dir string, names []string) (took t
 	}
 	say("  uploaded in %.1f s", time.Since(began).Seconds())
 	began = time.Now()
-	for from := 0; from < len(names); from += batch {
-		taken, err := node.user.ConvertAll(ctx, names[from:min(from+batch, len(names))], httpapi.ConvertRequest{OutputFormat: "mp3"})
-		if err != nil {
+	for some := range slices.Chunk(names, batch) {
+		if err := node.user.convertAll(ctx, some, "mp3"); err != nil {
 			return 0, err
-		}
-		for _, q := range taken {
-			if q.Error != "" {
-				return 0, fmt.Errorf("%s: %s", q.InputFile, q.Error)
-			}
 		}
 	}
 	say("  asked for in %.2f s", time.Since(began).Seconds())
@@ -119,16 +108,11 @@ func (s settings) drain(ctx context.Context, dir string, names []string) (took t
 
 // putAll uploads files of a folder, a few at a time.
 func (u *user) putAll(ctx context.Context, dir string, names []string) error {
-	const atOnce = 8
-	var all sync.WaitGroup
-	errs := make([]error, atOnce)
-	for w := range atOnce {
-		all.Go(func() {
-			for i := w; i < len(names) && errs[w] == nil; i += atOnce {
-				errs[w] = u.putFile(ctx, filepath.Join(dir, names[i]))
-			}
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	const clients = 8
+	return atOnce(clients, func(client int) (err error) {
+		for i := client; i < len(names) && err == nil; i += clients {
+			err = u.putFile(ctx, filepath.Join(dir, names[i]))
+		}
+		return err
+	})
 }

@@ -26,18 +26,12 @@ const (
 
 // rulesPart measures what ten rules cost on an idle node with a large library, and how soon they start on a new file.
 func rulesPart(ctx context.Context, s settings, out *report) (err error) {
-	m, err := mesh.Start(ctx, mesh.Config{
-		Program: s.program, Nodes: 1, Dir: filepath.Join(s.dir, "rules"), Flags: []string{"--reserve", "64MB"},
-		Prepare: func(data string) error { return populate(data, allBytes(), func(p *population) { p.sing(s.library) }) },
-	})
+	m, _, err := s.startPopulated(ctx, mesh.Config{Dir: filepath.Join(s.dir, "rules")}, allBytes(), func(p *population) { p.sing(s.library) })
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	b := &ruleBench{Client: &api.Client{Base: m.URL(0)}, pid: m.PID(0)}
-	if _, err := b.Login(ctx, stateUser, statePassword); err != nil {
-		return err
-	}
+	b := &ruleBench{Client: m.user.Client, pid: m.PID(0)}
 	without := b.idleCPU(ctx)
 	for n := range benchRules { // each is for the whole library, but only the uploads have this codec
 		if err := b.add(ctx, n, "pcm_s16le"); err != nil {

@@ -28,7 +28,7 @@ var realClips = []string{"examples/data/Megamind.avi", "examples/data/vtest.avi"
 func (s settings) realFilm(ctx context.Context) (string, error) {
 	film := filepath.Join(s.cache, "film-real.mkv")
 	return film, testmedia.Cached(ctx, film, func(ctx context.Context, path string) error {
-		args, graph, labels := []string{"-nostdin", "-v", "error", "-y"}, "", ""
+		args, graph, labels := []string{}, "", ""
 		for i, clip := range realClips {
 			data, err := os.ReadFile(filepath.Join("/usr/share/doc/opencv-doc", clip))
 			if err != nil {
@@ -47,9 +47,8 @@ func (s settings) realFilm(ctx context.Context) (string, error) {
 			graph += fmt.Sprintf("[%d:v]trim=end_frame=240,scale=768:576,setsar=1,format=yuv420p[v%[1]d];", i)
 		}
 		graph += fmt.Sprintf("%sconcat=n=%d,settb=1/24,setpts=N", labels, len(realClips))
-		_, err := timedCommand(exec.CommandContext(ctx, "ffmpeg", append(args, "-filter_complex", graph, "-r", "24", "-an", "-c:v", "libx264", "-crf", "10",
-			"-preset", "veryfast", "-f", "matroska", path)...))
-		return err
+		return ffmpeg(ctx, append(args, "-filter_complex", graph, "-r", "24", "-an", "-c:v", "libx264", "-crf", "10",
+			"-preset", "veryfast", "-f", "matroska", path)...)
 	})
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -138,11 +139,11 @@ func (r rival) typed(ctx context.Context, s settings, input string, d *duel) err
 	args := append(append([]string{"-nostdin", "-v", "error", "-y", "-i", input}, r.args...), output)
 	cmd := exec.CommandContext(ctx, "ffmpeg", args...)
 	time.Sleep(d.rest)
-	began := time.Now()
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("ffmpeg: %w: %s", err, said)
+	took, err := timedCommand(cmd)
+	if err != nil {
+		return err
 	}
-	d.ffmpeg = append(d.ffmpeg, time.Since(began).Seconds())
+	d.ffmpeg = append(d.ffmpeg, took)
 	d.cpu = append(d.cpu, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
 	return nil
 }
@@ -154,11 +155,7 @@ func (r rival) asked(ctx context.Context, s settings, input string, d *duel) (er
 	if err != nil {
 		return err
 	}
-	defer func() {
-		if e := node.Close(); err == nil {
-			err = e
-		}
-	}()
+	defer func() { err = errors.Join(err, node.Close()) }()
 	began := time.Now()
 	if err := node.user.putFile(ctx, input); err != nil {
 		return err

@@ -39,7 +39,9 @@ func small(ctx context.Context, s settings, out *report) (err error) {
 	if err != nil {
 		return err
 	}
-	node, err := s.startSmall(ctx)
+	node := &smallNode{lists: make([]listed, len(smallLists))}
+	bounded := mesh.Config{Dir: filepath.Join(s.dir, "small"), Memory: smallMemory}
+	node.rig, node.ready, err = s.startPopulated(ctx, bounded, allBytes(), func(p *population) { p.sing(appSongs) })
 	if err != nil {
 		return err
 	}
@@ -103,31 +105,10 @@ func (u *user) bringAndConvert(ctx context.Context, name string, film []byte) (t
 
 // A smallNode is one with little memory and many songs, and their owner.
 type smallNode struct {
-	*mesh.Mesh
-	user  *user
+	*rig
 	ready time.Duration // after its start
 	most  int64         // bytes that it had at once with its children, while it worked
 	lists []listed      // as many as [smallLists]
-}
-
-func (s settings) startSmall(ctx context.Context) (*smallNode, error) {
-	var started time.Time
-	m, err := mesh.Start(ctx, mesh.Config{
-		Program: s.program, Nodes: 1, Dir: filepath.Join(s.dir, "small"), Flags: []string{"--reserve", "64MB"}, Memory: smallMemory,
-		Prepare: func(data string) error {
-			err := populate(data, allBytes(), func(p *population) { p.sing(appSongs) })
-			started = time.Now()
-			return err
-		},
-	})
-	if err != nil {
-		return nil, err
-	}
-	n := &smallNode{Mesh: m, user: &user{&httpapi.Client{Base: m.URL(0)}}, ready: time.Since(started), lists: make([]listed, len(smallLists))}
-	if _, err := n.user.Login(ctx, stateUser, statePassword); err != nil {
-		return nil, errors.Join(err, m.Close())
-	}
-	return n, nil
 }
 
 // work has the node convert a film, while somebody reads lists.

@@ -150,8 +150,5 @@ func songName(kind, i int) string {
 func songTitle(kind, i int) string { return fmt.Sprintf("Songk%dn%05d", kind, i) }
 
 func ffmpeg(ctx context.Context, args ...string) error {
-	if said, err := exec.CommandContext(ctx, "ffmpeg", append([]string{"-nostdin", "-v", "error", "-y"}, args...)...).CombinedOutput(); err != nil {
-		return fmt.Errorf("ffmpeg: %w: %s", err, said)
-	}
-	return nil
+	return runCommand(exec.CommandContext(ctx, "ffmpeg", append([]string{"-nostdin", "-v", "error", "-y"}, args...)...))
 }

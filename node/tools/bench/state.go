@@ -30,25 +30,13 @@ const (
 func statePart(ctx context.Context, s settings, out *report) (err error) {
 	dir := filepath.Join(s.dir, "state")
 	began := time.Now()
-	var started time.Time
-	m, err := mesh.Start(ctx, mesh.Config{
-		Program: s.program, Nodes: 1, Dir: dir, Flags: []string{"--reserve", "64MB", "--slots", "0"},
-		Prepare: func(data string) error {
-			err := populate(data, allBytes(), func(p *population) { p.grow(s.items) })
-			started = time.Now()
-			return err
-		},
-	})
+	m, restored, err := s.startPopulated(ctx, mesh.Config{Dir: dir, Flags: []string{"--slots", "0"}}, allBytes(), func(p *population) { p.grow(s.items) })
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	restored := time.Since(started)
-	say("made in %.0f s, read by the node in %.1f s", started.Sub(began).Seconds(), restored.Seconds())
-	client := &httpapi.Client{Base: m.URL(0)}
-	if _, err := client.Login(ctx, stateUser, statePassword); err != nil {
-		return err
-	}
+	say("made in %.0f s, read by the node in %.1f s", (time.Since(began) - restored).Seconds(), restored.Seconds())
+	client := m.user.Client
 	reads, err := readAll(ctx, client)
 	if err != nil {
 		return err
@@ -121,23 +109,7 @@ func readAll(ctx context.Context, c *httpapi.Client) ([][]float64, error) {
 
 // fetch reads an answer to its end, without decoding it.
 func fetch(ctx context.Context, c *httpapi.Client, query string) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.Base+"/media"+query, nil)
-	if err != nil {
-		return err
-	}
-	req.Header.Set("Authorization", "Bearer "+c.Token)
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	if _, err := io.Copy(io.Discard, res.Body); err != nil {
-		return err
-	}
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("GET /media%s: %s", query, res.Status)
-	}
-	return nil
+	return request{url: c.Base + "/media" + query, header: http.Header{"Authorization": {"Bearer " + c.Token}}}.copyTo(ctx, io.Discard)
 }
 
 // afterSnapshot is how long behind a snapshot its traces are looked for: the log

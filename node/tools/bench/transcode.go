@@ -68,11 +68,16 @@ func timedFFmpeg(ctx context.Context, input, options, output string) (float64, e
 }
 
 func timedCommand(cmd *exec.Cmd) (float64, error) {
-	began := time.Now()
+	took, err := timed(func() error { return runCommand(cmd) })
+	return took.Seconds(), err
+}
+
+// runCommand returns an error with all that the command has printed, if it fails.
+func runCommand(cmd *exec.Cmd) error {
 	if said, err := cmd.CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("%s: %w: %s", cmd.Args[0], err, said)
+		return fmt.Errorf("%s: %w: %s", cmd.Args[0], err, said)
 	}
-	return time.Since(began).Seconds(), nil
+	return nil
 }
 
 // h264Options are malla's defaults for MP4, as options of ffmpeg.

@@ -57,34 +57,38 @@ func statOf(pid string) ([]string, error) {
 
 // groupOf returns the processes of the group that this process leads.
 func groupOf(leader int) (pids []int) {
-	entries, err := filepath.Glob("/proc/[0-9]*")
-	if err != nil {
-		return nil // the pattern is right
-	}
-	for _, e := range entries {
-		fields, err := statOf(filepath.Base(e))
+	for _, name := range numbers() {
+		fields, err := statOf(name)
 		if err != nil || fields[2] != strconv.Itoa(leader) {
 			continue // another one, or one that has just ended
 		}
-		pid, _ := strconv.Atoi(filepath.Base(e))
+		pid, _ := strconv.Atoi(name)
 		pids = append(pids, pid)
 	}
 	return pids
 }
 
 // peakMemory is the most memory in bytes that the process ever had at once.
-func peakMemory(pid int) (int64, error) {
+func peakMemory(pid int) (int64, error) { return memoryOf(pid, "VmHWM") }
+
+// anonymousMemory returns the bytes that a process has in memory, except those that are backed by files.
+func anonymousMemory(pid int) (float64, error) {
+	bytes, err := memoryOf(pid, "RssAnon")
+	return float64(bytes), err
+}
+
+// memoryOf returns a field of /proc/PID/status in bytes.
+func memoryOf(pid int, field string) (int64, error) {
+	var kB int64
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err == nil {
+		_, value, _ := strings.Cut(string(text), "\n"+field+":")
+		_, err = fmt.Sscan(value, &kB)
+	}
 	if err != nil {
-		return 0, fmt.Errorf("memory of the node: %w", err)
+		return 0, fmt.Errorf("%s of process %d: %w", field, pid, err)
 	}
-	for line := range strings.Lines(string(text)) {
-		if rest, ok := strings.CutPrefix(line, "VmHWM:"); ok {
-			kB, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64)
-			return kB << 10, err
-		}
-	}
-	return 0, fmt.Errorf("memory of the node: no VmHWM in /proc/%d/status", pid)
+	return kB << 10, nil
 }
 
 func megabytes(n float64) string { return fmt.Sprintf("%.0f MB", n/1e6) }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"malla/blobs/retry"
@@ -27,24 +27,8 @@ type davServer struct{ url, user, password string }
 
 // do sends a request, and reads the answer to its end.
 func (d davServer) do(ctx context.Context, method, name, body string) error {
-	req, err := http.NewRequestWithContext(ctx, method, d.url+name, strings.NewReader(body))
-	if err != nil {
-		return err
-	}
-	req.SetBasicAuth(d.user, d.password)
-	req.Header.Set("Depth", "1")
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	if _, err := io.Copy(io.Discard, res.Body); err != nil {
-		return err
-	}
-	if res.StatusCode >= 300 {
-		return fmt.Errorf("%s %s: %s", method, name, res.Status)
-	}
-	return nil
+	login := "Basic " + base64.StdEncoding.EncodeToString([]byte(d.user+":"+d.password))
+	return request{method, d.url + name, body, http.Header{"Authorization": {login}, "Depth": {"1"}}}.copyTo(ctx, io.Discard)
 }
 
 // measure writes a folder of small files, and lists it so often. It returns the time of the
@@ -118,16 +102,11 @@ func webdav(ctx context.Context, s settings, out *report) (err error) {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}
-		addr, err := reserved.Addr()
-		if err != nil {
+		var theirWrites, theirs float64
+		err := withServer(ctx, rclone(program, dir, "webdav"), func(url string) (err error) {
+			theirWrites, theirs, err = davServer{url: url + "/"}.measure(ctx, s.runs)
 			return err
-		}
-		other, err := start(ctx, exec.Command(program, "serve", "webdav", dir, "--addr", addr, "--log-level", "ERROR"), addr)
-		if err != nil {
-			return err
-		}
-		defer other.stop()
-		theirWrites, theirs, err := davServer{url: other.url + "/"}.measure(ctx, s.runs)
+		})
 		if err != nil {
 			return fmt.Errorf("rclone serve webdav: %w", err)
 		}

@@ -94,9 +94,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "chaos: a mesh bears the loss of a node from three on")
 		os.Exit(2)
 	}
-	if s.seed == 0 {
-		s.seed = rand.Uint64N(1_000_000)
-	}
+	s.seed = cmp.Or(s.seed, rand.Uint64N(1_000_000))
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := s.within(ctx, act); err != nil {

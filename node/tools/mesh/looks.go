@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 )
 
@@ -25,9 +26,7 @@ func Looked(ctx context.Context, c *httpapi.Client, q httpapi.MediaQuery, has fu
 		if without == 0 {
 			return nil
 		}
-		select {
-		case <-time.After(3 * time.Second): // a node with a backlog hurries only while nobody uses it
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 3*time.Second) { // a node with a backlog hurries only while nobody uses it
 			return fmt.Errorf("%d items have no picture or waveform yet: %w", without, ctx.Err())
 		}
 	}

@@ -4,6 +4,7 @@ package testmedia
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -102,9 +103,7 @@ func Probe(ctx context.Context, path string) (Facts, error) {
 		case s.Type == "audio" && f.Audio == "":
 			f.Audio = s.Name
 		}
-		if f.Title == "" {
-			f.Title = title(s.Tags) // Ogg keeps them with the stream
-		}
+		f.Title = cmp.Or(f.Title, title(s.Tags)) // Ogg keeps them with the stream
 	}
 	begin, end := math.Inf(1), math.Inf(-1)
 	for _, p := range answer.Packets {
