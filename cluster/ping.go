@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -95,16 +96,9 @@ func (g *gossip) peersToPing() []peer {
 
 // pingPeers pings [gossip.peersToPing] until ctx ends.
 func (g *gossip) pingPeers(ctx context.Context) {
-	ticker := time.NewTicker(g.timing.Probe / 2)
-	defer ticker.Stop()
 	var pings sync.WaitGroup
 	defer pings.Wait()
-	for {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
+	for range retry.Ticks(ctx, g.timing.Probe/2) {
 		g.dropSilent()
 		for _, p := range g.peersToPing() {
 			addr, err := netip.ParseAddrPort(p.gossip)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/x509"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // CertificateExpires returns when the HTTPS certificate expires, or the zero time if there is none.
@@ -52,20 +54,15 @@ func (n *Node) watchCertificateExpiry(ctx context.Context) error {
 	if n.cfg.TLSCert == "" {
 		cure = "automatic renewal failed; see the earlier log entries of the nodes for the reason"
 	}
-	ticker := time.NewTicker(time.Minute)
-	defer ticker.Stop()
-	for told := ""; ; {
+	told := ""
+	for range retry.Rounds(ctx, time.Minute) {
 		if text := certificateWarning(n.certs.First(), time.Now()); text != told {
 			if told = text; text != "" {
 				n.log.Warn(text, "until", n.CertificateExpires(), "cure", cure)
 			}
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
 	}
+	return ctx.Err()
 }
 
 // certificateWarning returns the warning to log about a certificate, or "" if there is none.

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 const dataWatchEvery = 2 * time.Second
@@ -14,18 +16,12 @@ const dataWatchEvery = 2 * time.Second
 // watchData fails the node if its data directory turns into that of another node, as when a disk is
 // mounted late. It would write its chunks there, under an ID that the mesh may have removed.
 func (n *Node) watchData(ctx context.Context) error {
-	ticker := time.NewTicker(dataWatchEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+	for range retry.Ticks(ctx, dataWatchEvery) {
 		if err := n.checkData(); err != nil {
 			return err
 		}
 	}
+	return ctx.Err()
 }
 
 func (n *Node) checkData() error {

@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // awaitsReferences reports whether, after a recovery or restore, other nodes may still bring references that
@@ -32,9 +34,7 @@ func (n *Node) gcPausedUntil() time.Time {
 // resumes.
 func (n *Node) logGCPause(ctx context.Context) error {
 	told := ""
-	tick := time.NewTicker(time.Minute)
-	defer tick.Stop()
-	for {
+	for range retry.Rounds(ctx, time.Minute) {
 		r, _ := n.state.View().Recovery()
 		why := ""
 		if r.Awaits(n.cluster.Now()) {
@@ -49,10 +49,6 @@ func (n *Node) logGCPause(ctx context.Context) error {
 				"since", r.At.Local().Format(time.DateTime), "until", r.Until.Local().Format(time.DateTime), "why", why)
 		}
 		told = why
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
 	}
+	return ctx.Err()
 }

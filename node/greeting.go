@@ -30,9 +30,7 @@ func (n *Node) Greet(ctx context.Context, w io.Writer) {
 			fmt.Fprintf(w, "\nWaiting for the mesh: %v\n", err)
 			told = err.Error()
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
+		if !waitFor(ctx, ticker.C) {
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/blobs/replica"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi"
 )
@@ -28,16 +29,10 @@ const (
 // another node.
 func (n *Node) recordHistory(ctx context.Context) error {
 	n.fetchHistory(ctx)
-	ticker := time.NewTicker(httpapi.HistoryStep)
-	defer ticker.Stop()
-	for {
+	for range retry.Rounds(ctx, httpapi.HistoryStep) {
 		n.history.Note(n.currentStats())
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
 	}
+	return ctx.Err()
 }
 
 // fetchHistory fetches the recent history from one of the other nodes.

@@ -352,9 +352,7 @@ func (n *Node) waitEmpty(ctx context.Context) error {
 	ticker := time.NewTicker(500 * time.Millisecond)
 	defer ticker.Stop()
 	for !n.load().Emptied || n.folders.Leaving() {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
+		if !waitFor(ctx, ticker.C) {
 			return ctx.Err()
 		}
 	}

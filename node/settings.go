@@ -74,9 +74,7 @@ func (n *Node) followSettings(ctx context.Context) error {
 					"setting", o.Setting, "flag", o.Value, "mesh", o.Holds)
 			}
 		}
-		select {
-		case <-view.Changed():
-		case <-ctx.Done():
+		if !waitFor(ctx, view.Changed()) {
 			return ctx.Err()
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/files"
+	"malla/blobs/retry"
 )
 
 const (
@@ -169,28 +170,23 @@ func (s *Store) tryWrite() (err error) {
 // writing, so that it can spin down. Watch also cleans up the quarantine.
 func (s *Store) Watch(ctx context.Context) error {
 	s.health.written()
-	tick := time.NewTicker(probeBrokenEvery)
-	defer tick.Stop()
 	cleared := time.Time{}
-	for probed := time.Now(); ; {
-		select {
-		case now := <-tick.C:
-			if now.Sub(cleared) >= clearEvery {
-				if err := s.clearQuarantine(ctx, now); err != nil {
-					s.log.Info("could not remove old damaged chunks", "err", err)
-				}
-				cleared = now
+	probed := time.Now()
+	for now := range retry.Ticks(ctx, probeBrokenEvery) {
+		if now.Sub(cleared) >= clearEvery {
+			if err := s.clearQuarantine(ctx, now); err != nil {
+				s.log.Info("could not remove old damaged chunks", "err", err)
 			}
-			_, cause := s.Broken()
-			switch {
-			case cause != nil, s.health.busy(now) && now.Sub(probed) >= probeEvery:
-				s.Probe() // logs and records the result
-				probed = now
-			default:
-				s.fault(errors.Join(s.checkDir(), blobs.DirError(files.Writable(s.staging()))))
-			}
-		case <-ctx.Done():
-			return ctx.Err()
+			cleared = now
+		}
+		_, cause := s.Broken()
+		switch {
+		case cause != nil, s.health.busy(now) && now.Sub(probed) >= probeEvery:
+			s.Probe() // logs and records the result
+			probed = now
+		default:
+			s.fault(errors.Join(s.checkDir(), blobs.DirError(files.Writable(s.staging()))))
 		}
 	}
+	return ctx.Err()
 }

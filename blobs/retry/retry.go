@@ -1,8 +1,9 @@
-// Package retry has the waits between attempts, for all packages of malla.
+// Package retry has the waits between attempts and between the rounds of a loop, for all packages of malla.
 package retry
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
@@ -30,4 +31,31 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 		}
 	}
 	return ctx.Err() == nil
+}
+
+// Ticks yields the time after each interval, until ctx ends. Like a [time.Ticker], it drops ticks for a slow loop.
+func Ticks(ctx context.Context, interval time.Duration) iter.Seq[time.Time] {
+	return func(yield func(time.Time) bool) {
+		ticker := time.NewTicker(interval)
+		defer ticker.Stop()
+		for {
+			select {
+			case now := <-ticker.C:
+				if !yield(now) {
+					return
+				}
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
+// Rounds is like [Ticks], but yields at once too, even if ctx has ended.
+func Rounds(ctx context.Context, interval time.Duration) iter.Seq[time.Time] {
+	return func(yield func(time.Time) bool) {
+		if yield(time.Now()) {
+			Ticks(ctx, interval)(yield)
+		}
+	}
 }

@@ -2,7 +2,9 @@ package retry
 
 import (
 	"context"
+	"iter"
 	"math"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,4 +43,31 @@ func TestSleepEndsWithItsContext(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLoopsEndWithTheirContext(t *testing.T) {
+	for _, row := range []struct {
+		name string
+		loop func(context.Context, time.Duration) iter.Seq[time.Time]
+		want []time.Duration
+	}{
+		{"Ticks", Ticks, []time.Duration{time.Minute, 2 * time.Minute}},
+		{"Rounds", Rounds, []time.Duration{0, time.Minute, 2 * time.Minute}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), 150*time.Second)
+			defer cancel()
+			began := time.Now()
+			var got []time.Duration
+			for now := range row.loop(ctx, time.Minute) {
+				got = append(got, now.Sub(began))
+			}
+			if !slices.Equal(got, row.want) {
+				t.Errorf("%s: got %v, want %v", row.name, got, row.want)
+			}
+			for range row.loop(t.Context(), time.Minute) {
+				break // panics if the loop goes on
+			}
+		})
+	}
 }

@@ -94,22 +94,10 @@ func (c raftConn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// requireMember wraps h so that it serves only members of the mesh.
-func requireMember(h http.Handler) http.Handler {
+// require wraps h so that it serves only the nodes that pass a check.
+func require(check func(*peerConn) error, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if err := callerOf(r).authorize(); err != nil {
-			w.Header().Set("Connection", "close")
-			http.Error(w, err.Error(), http.StatusForbidden)
-			return
-		}
-		h.ServeHTTP(w, r)
-	})
-}
-
-// requireSecret wraps h so that it serves any node with an accepted secret.
-func requireSecret(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if err := callerOf(r).checkSecret(); err != nil {
+		if err := check(callerOf(r)); err != nil {
 			w.Header().Set("Connection", "close")
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return

@@ -18,6 +18,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // Files provides a certificate and its key from two files that another program renews.
@@ -94,16 +96,10 @@ func (f *Files) use(now pair) error {
 func (f *Files) Run(ctx context.Context) error { return f.follow(ctx, reloadEvery) }
 
 func (f *Files) follow(ctx context.Context, every time.Duration) error {
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			f.reload()
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+	for range retry.Ticks(ctx, every) {
+		f.reload()
 	}
+	return ctx.Err()
 }
 
 // reload loads the files if they have changed. It logs an error only when it occurs for the second

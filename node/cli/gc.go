@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/cgroup"
 )
 
@@ -53,15 +54,8 @@ const (
 
 // releaseWhenIdle returns garbage to the system after a burst of work. Go keeps the allowance for ever.
 func releaseWhenIdle(ctx context.Context) {
-	tick := time.NewTicker(idleTime)
-	defer tick.Stop()
 	var before, least uint64
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
+	for range retry.Ticks(ctx, idleTime) {
 		allocated, held := memoryUse()
 		if allocated-before < idleBytes && worthReleasing(held, least) {
 			debug.FreeOSMemory()

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 const (
@@ -170,22 +172,15 @@ func onOneThread(cmd *exec.Cmd, c child, started func(pid int)) error {
 // moves the index to the front of a huge output. Every change counts for [WithActivity].
 func watch(ctx context.Context, stall time.Duration, alive, moved func() int64, stop context.CancelCauseFunc) {
 	const chatter = 4 << 10 // progress reports that are still in the pipe
-	tick := time.NewTicker(max(min(stall/4, time.Second), 10*time.Millisecond))
-	defer tick.Stop()
 	lastAlive, lastMoved, since := alive(), moved(), time.Now()
-	for {
-		select {
-		case <-ctx.Done():
+	for now := range retry.Ticks(ctx, max(min(stall/4, time.Second), 10*time.Millisecond)) {
+		a, m := alive(), moved()
+		if a != lastAlive || m > lastMoved+chatter {
+			activityOf(ctx).Add(max(1, m-lastMoved))
+			lastAlive, lastMoved, since = a, m, now
+		} else if now.Sub(since) >= stall {
+			stop(errStall)
 			return
-		case now := <-tick.C:
-			a, m := alive(), moved()
-			if a != lastAlive || m > lastMoved+chatter {
-				activityOf(ctx).Add(max(1, m-lastMoved))
-				lastAlive, lastMoved, since = a, m, now
-			} else if now.Sub(since) >= stall {
-				stop(errStall)
-				return
-			}
 		}
 	}
 }

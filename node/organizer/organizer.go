@@ -64,18 +64,12 @@ func (o *Organizer) Run(ctx context.Context) error {
 		stages.Go(func() { r.Run(ctx) })
 	}
 	stages.Go(func() { o.updateIndexes(ctx) })
-	shelve := time.NewTicker(placeInterval)
-	defer shelve.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-shelve.C:
-			if o.cfg.Leads() {
-				o.PlaceItems(ctx)
-			}
+	for range retry.Ticks(ctx, placeInterval) {
+		if o.cfg.Leads() {
+			o.PlaceItems(ctx)
 		}
 	}
+	return ctx.Err()
 }
 
 // updateIndexes keeps the catalog up to date, so that a request has to handle only the latest changes.

@@ -23,6 +23,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // Config describes the device and the announcing machine.
@@ -82,9 +84,7 @@ func Run(ctx context.Context, cfg Config) error {
 	under := map[Network]speech{}
 	var all sync.WaitGroup
 	defer all.Wait()
-	ticker := time.NewTicker(rescan)
-	defer ticker.Stop()
-	for {
+	for range retry.Rounds(ctx, rescan) {
 		now, err := Networks()
 		if err != nil {
 			cfg.Logger.Warn("cannot list the networks of this machine", "err", err)
@@ -109,10 +109,6 @@ func Run(ctx context.Context, cfg Config) error {
 				(&announcer{Config: cfg, network: network}).run(inside)
 			})
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
 	}
+	return ctx.Err()
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/blobs/upload"
 	"malla/cluster/state"
 )
@@ -17,16 +18,10 @@ func (m *Manager) Run(ctx context.Context) error {
 	var syncing sync.WaitGroup
 	defer syncing.Wait()
 	syncing.Go(func() { m.Backlog.run(ctx) })
-	tick := time.NewTicker(maintainInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			m.Maintain(ctx, maintainInterval)
-		}
+	for range retry.Ticks(ctx, maintainInterval) {
+		m.Maintain(ctx, maintainInterval)
 	}
+	return ctx.Err()
 }
 
 // Maintain does the background work. It records uploads that have no record yet, removes outdated

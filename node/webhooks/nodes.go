@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/pipeline"
 )
@@ -13,15 +14,8 @@ const watchEvery = 500 * time.Millisecond
 
 // watchNodes turns nodes that go down and come back into events, until ctx ends.
 func (s sender) watchNodes(ctx context.Context) {
-	ticker := time.NewTicker(watchEvery)
-	defer ticker.Stop()
 	var missing map[state.NodeID]time.Time // since when this leader has missed a node
-	for {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
+	for range retry.Ticks(ctx, watchEvery) {
 		v, before := s.State.View(), missing
 		if missing = nil; !followsNodes(v) {
 			continue

@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -55,19 +56,13 @@ const (
 // Run flushes the buffer every ten seconds. When ctx ends, it flushes once more and returns
 // ctx.Err().
 func (n *Buffer) Run(ctx context.Context) error {
-	tick := time.NewTicker(flushInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-			defer cancel()
-			n.flush(last, 0)
-			return ctx.Err()
-		case <-tick.C:
-			n.Flush(ctx)
-		}
+	for range retry.Ticks(ctx, flushInterval) {
+		n.Flush(ctx)
 	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	n.flush(last, 0)
+	return ctx.Err()
 }
 
 // Flush commits the buffered changes now. Without a leader, most of them wait for the next flush.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -106,14 +107,7 @@ func watchFor(ctx context.Context, name string, parents map[int]bool, looking ch
 		known[pid] = true
 	}
 	close(looking)
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range retry.Ticks(ctx, time.Millisecond) {
 		for _, pid := range numbers() {
 			if known[pid] {
 				continue

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/process"
 )
 
@@ -89,31 +90,24 @@ func (d *dutyCycle) add(pid int) error {
 
 func (d *dutyCycle) watch(ctx context.Context, pid int) {
 	defer process.Resume(pid)
-	tick := time.NewTicker(dutyPeriod)
-	defer tick.Stop()
 	members := process.FollowFamily(pid)
 	began, used := time.Now(), spent(members())
 	halted := false
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case now := <-tick.C:
-			all := members()
-			if len(all) == 0 {
-				return // it ended
-			}
-			over := overdrawn(d.cores, now.Sub(began), spent(all)-used)
-			switch {
-			case over: // at every tick, for a child that has just started
-				process.PauseAll(all)
-			case halted:
-				process.ResumeAll(all)
-			}
-			halted = over
-			if !over && now.Sub(began) > time.Second {
-				began, used = now, spent(all) // what was not used is not saved up
-			}
+	for now := range retry.Ticks(ctx, dutyPeriod) {
+		all := members()
+		if len(all) == 0 {
+			return // it ended
+		}
+		over := overdrawn(d.cores, now.Sub(began), spent(all)-used)
+		switch {
+		case over: // at every tick, for a child that has just started
+			process.PauseAll(all)
+		case halted:
+			process.ResumeAll(all)
+		}
+		halted = over
+		if !over && now.Sub(began) > time.Second {
+			began, used = now, spent(all) // what was not used is not saved up
 		}
 	}
 }
