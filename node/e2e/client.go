@@ -161,15 +161,3 @@ func WantProblem(t *testing.T, what string, err error, status int, word string) 
 		t.Errorf("%s: status %d, %q (field %q); want %d and the word %q", what, p.Status, p.Detail, p.Field, status, word)
 	}
 }
-
-// Root signs up as administrator at the node.
-func Root(t *testing.T, nd *nodetest.Node) *httpapi.Client {
-	t.Helper()
-	link, _ := nd.SetupURL()
-	_, token, _ := strings.Cut(link, "#setup=")
-	admin := nd.Client()
-	if _, err := admin.Setup(t.Context(), token, "root", "correct horse"); err != nil {
-		t.Fatal(err)
-	}
-	return admin
-}

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -33,18 +34,28 @@ type RoundTrip func(*http.Request) (*http.Response, error)
 
 func (f RoundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// DAVPut writes a file through WebDAV.
-func DAVPut(t *testing.T, nd *nodetest.Node, user, password, path string, data []byte) {
+// send sends one request, whose header is given as pairs of a name and a value. The caller closes the body.
+func send(t *testing.T, method, url string, body []byte, header ...string) *http.Response {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodPut, nd.URL()+"/dav/"+path, bytes.NewReader(data))
+	req, err := http.NewRequestWithContext(t.Context(), method, url, bytes.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
-	req.SetBasicAuth(user, password)
+	for i := 0; i < len(header); i += 2 {
+		req.Header.Set(header[i], header[i+1])
+	}
 	res, err := simnet.Client(t).Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return res
+}
+
+// DAVPut writes a file through WebDAV.
+func DAVPut(t *testing.T, nd *nodetest.Node, user, password, path string, data []byte) {
+	t.Helper()
+	login := base64.StdEncoding.EncodeToString([]byte(user + ":" + password))
+	res := send(t, http.MethodPut, nd.URL()+"/dav/"+path, data, "Authorization", "Basic "+login)
 	if said := nodetest.Read(t, res.Body); res.StatusCode >= http.StatusMultipleChoices {
 		t.Fatalf("PUT %s: %s %s", path, res.Status, said)
 	}
@@ -78,23 +89,12 @@ type Fetched struct {
 
 func Fetch(t *testing.T, url, etag string) Fetched {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	var header []string
 	if etag != "" {
-		req.Header.Set("If-None-Match", etag)
+		header = []string{"If-None-Match", etag}
 	}
-	res, err := simnet.Client(t).Do(req)
-	if err != nil {
-		t.Fatal(fmt.Errorf("fetch: %w", err))
-	}
-	defer res.Body.Close()
-	body, err := io.ReadAll(res.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Fetched{res, body}
+	res := send(t, http.MethodGet, url, nil, header...)
+	return Fetched{res, nodetest.Read(t, res.Body)}
 }
 
 // Tus sends one request of the protocol to a node, once that knows who asks.
@@ -104,19 +104,8 @@ func Tus(t *testing.T, c *httpapi.Client, nd *nodetest.Node, method, path string
 		_, err := As(c, nd).Me(t.Context())
 		return err
 	})
-	req, err := http.NewRequestWithContext(t.Context(), method, nd.URL()+path, bytes.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Header.Set("Tus-Resumable", "1.0.0")
-	req.Header.Set("Authorization", "Bearer "+c.Token)
-	for i := 0; i < len(header); i += 2 {
-		req.Header.Set(header[i], header[i+1])
-	}
-	res, err := simnet.Client(t).Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
+	header = append([]string{"Tus-Resumable", "1.0.0", "Authorization", "Bearer " + c.Token}, header...)
+	res := send(t, method, nd.URL()+path, body, header...)
 	text, err := io.ReadAll(res.Body)
 	res.Body.Close()
 	if err != nil || res.StatusCode >= 500 {

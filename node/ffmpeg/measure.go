@@ -96,8 +96,10 @@ func (p probing) measureRate(ctx context.Context) error {
 	if film == nil {
 		return nil
 	}
-	raw := p.info.Container.IsRawVideo() && film.FPS == 25                // which FFmpeg 7 and later say of all such files
-	if !raw && !film.WrongRate || p.info.Duration <= 0 && film.FPS == 0 { // [probing.measure] will find it
+	raw := p.info.Container.IsRawVideo() && film.FPS == 25 // which FFmpeg 7 and later say of all such files
+	suspicious := raw || film.WrongRate
+	unknown := p.info.Duration <= 0 && film.FPS == 0 // [probing.measure] will find it
+	if !suspicious || unknown {
 		return nil
 	}
 	var times []float64
@@ -121,14 +123,17 @@ func (p probing) measureRate(ctx context.Context) error {
 			return nil
 		}
 	})
-	if slices.Sort(times); len(times) == packets { // some frames between the last ones may be missing
+	slices.Sort(times)
+	if len(times) == packets { // some frames between the last ones may be missing
 		times = times[:packets-reordered]
 	}
 	measured := 0.0
 	if n := len(times) - 1; n > 0 && times[n] > times[0] {
 		measured = float64(n) / (times[n] - times[0])
 	}
-	if raw && measured == 0 || !raw && math.Abs(measured-film.FPS) < 0.2*film.FPS { // slow motion
+	unmeasured := raw && measured == 0
+	slowMotion := !raw && math.Abs(measured-film.FPS) < 0.2*film.FPS
+	if unmeasured || slowMotion {
 		film.WrongRate = false
 	} else {
 		film.FPS = math.Round(1000*measured) / 1000

@@ -170,7 +170,9 @@ func (f *splicedFile) probePieces(ctx context.Context, c media.Container) error 
 		if !ok {
 			var err error
 			info, _, err = f.runner.runProbe(ctx, path)
-			if told := (*Error)(nil); errors.As(err, &told) && (told.Kind == NotMedia || told.Kind == Refused) && !told.HitLimit() {
+			told, ok := errors.AsType[*Error](err)
+			unreadable := ok && (told.Kind == NotMedia || told.Kind == Refused)
+			if unreadable && !told.HitLimit() {
 				continue
 			}
 			if err != nil {

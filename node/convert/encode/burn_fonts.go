@@ -29,7 +29,8 @@ var missingGlyph = regexp.MustCompile(`failed to find any fallback|Glyph 0x\w+ n
 func (o outputCheck) fonts(ctx context.Context, dir string, during media.Period) error {
 	a := o.attempt
 	font, err := ownFont()
-	if a.BurnText == nil || a.skipVideo || a.sample || err != nil {
+	burns := a.BurnText != nil && !a.skipVideo
+	if !burns || a.sample || err != nil {
 		return err
 	}
 	script, _ := unpackBurnText(a.BurnText)

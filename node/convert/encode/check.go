@@ -54,7 +54,8 @@ func (o outputCheck) compare(ctx context.Context, c check.Comparison) (err error
 		return err
 	}
 	notes, err := c.Judge()
-	if report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...); err != nil {
+	report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...)
+	if err != nil {
 		return err
 	}
 	return o.ceiling(ctx)
@@ -64,8 +65,10 @@ func (o outputCheck) compare(ctx context.Context, c check.Comparison) (err error
 // output is then judged by the packets.
 func (o outputCheck) withTrueLength(ctx context.Context, c check.Comparison) (check.Comparison, error) {
 	mismatch := check.Length(c.Plan, c.Out.Info)
-	explained := errors.Is(mismatch, ffmpeg.ErrShort) && (c.Damage.EndsBadly || len(c.Damage.Spots) > 0 || c.Cuts > 0)
-	if mismatch == nil || explained || c.Joined || c.NonVideo {
+	damaged := c.Damage.EndsBadly || len(c.Damage.Spots) > 0 || c.Cuts > 0
+	explained := errors.Is(mismatch, ffmpeg.ErrShort) && damaged
+	split := c.Joined || c.NonVideo
+	if mismatch == nil || explained || split {
 		return c, nil
 	}
 	measured, clean, err := o.encoder.runner.Remeasure(ctx, o.attempt.Params)

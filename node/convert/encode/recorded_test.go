@@ -114,7 +114,8 @@ func record(r recording, s spec.Request, in plantest.Input) error {
 	}
 	part := cuts.Segments[1]
 	r.values("segments", len(cuts.Segments), part.From, part.To, float32(cuts.RestCost), float32(cuts.JoinCost),
-		split.Timeline(x).SegmentSpans(part), plan.Revised(encoding, info, plan.Findings{LongLeadIn: true}).Timeline(x).SegmentSpans(part), split.Video.SegmentUnits(part))
+		split.Timeline(x).SegmentSpans(part), plan.Revised(encoding, info, plan.Findings{LongLeadIn: true}).Timeline(x).SegmentSpans(part),
+		split.Video.SegmentUnits(part))
 	join, err := joinArgs(joining(p), x, Join{Segments: cuts.Segments, Rest: "/rest"}, "/list")
 	if err != nil {
 		return err

@@ -113,7 +113,8 @@ func (r cueRange) outsideExpr(sub plan.Track) string {
 	}
 	if r.to != 0 {
 		end, unit := ffmpeg.Number(ffmpeg.Micro(r.to-r.from+boundSlack)), "1/tb"
-		if matroska := r.into == media.Matroska || r.into == media.WebM; matroska && sub.Encoder != "copy" {
+		matroska := r.into == media.Matroska || r.into == media.WebM
+		if matroska && sub.Encoder != "copy" {
 			// FFmpeg 5 counts microseconds until it has written the file header and milliseconds
 			// after that, but always reports the former. Durations are whole milliseconds, and below [longCue].
 			unit = `if(gt(d\,100000)*not(mod(d\,1000))\,1000000\,1000)`

@@ -140,7 +140,8 @@ func TestSamplesAreSpreadAndCheap(t *testing.T) {
 func TestEstimateIgnoresAWrongFrameRate(t *testing.T) {
 	info, _ := plantest.Feature720(40)
 	for _, frames := range []int64{100, 20} { // in four samples of a second
-		if got := New(spectest.To("mp4", spec.Options{}), info).Sampler().estimateVideo([]Measurement{{CRF: 23, Bytes: 1000, Frames: frames}}); got.Bytes != 10_000 {
+		got := New(spectest.To("mp4", spec.Options{}), info).Sampler().estimateVideo([]Measurement{{CRF: 23, Bytes: 1000, Frames: frames}})
+		if got.Bytes != 10_000 {
 			t.Errorf("%d frames: got %d bytes, want 10,000", frames, got.Bytes)
 		}
 	}

@@ -42,8 +42,14 @@ func releaseNeeds(p Plan) (names []string) {
 func needsExactPicture(p Plan) bool {
 	v := p.Video
 	unknown := p.Input.Container == media.MPEGVideo || p.Input.Container == media.MPEG4 || v.Source.FPS > 1.01*svtMaxFPS // they refuse these
-	return unknown || p.EncodesVideo() && (v.Fields().Deinterlaces() || v.Source.Crop != [4]int{} || v.Source.WrongRate && v.FPS == 0 || v.Overlay().isFitted()) ||
-		slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop })
+	if unknown || slices.ContainsFunc(p.Tracks, func(t Track) bool { return t.IsOwnText() && t.Action != Drop }) {
+		return true
+	}
+	if !p.EncodesVideo() {
+		return false
+	}
+	corrected := v.Source.Crop != [4]int{} || (v.Source.WrongRate && v.FPS == 0)
+	return corrected || v.Fields().Deinterlaces() || v.Overlay().isFitted()
 }
 
 // leastNeeds lists the encoders without which the file cannot be converted even in one piece.

@@ -14,6 +14,9 @@ import (
 
 // A Plan says what a request does with one file. Arguments, notes, the check, the estimate and the memory
 // needed all derive from it. Its methods other than [Plan.Check] and [Plan.Cost] need a plan that passes the check.
+//
+// Other subjects have their own types: [Plan.Survey], [Plan.Sampler], [Plan.Size], [Plan.Needs], [Plan.Splitter]
+// and [Plan.Timeline].
 type Plan struct {
 	spec.Request
 	Input    media.Info

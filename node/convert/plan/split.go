@@ -99,7 +99,7 @@ func (s Splitter) frames() (from, to int) {
 
 // longEnough reports whether a range of frames makes a segment.
 func (s Splitter) longEnough(from, to int) bool {
-	if to-from < MinSegmentFrames || s.index.Loose && to-from < media.LooseMargin {
+	if to-from < MinSegmentFrames || (s.index.Loose && to-from < media.LooseMargin) {
 		return false
 	}
 	if c, ok := s.plan.Video.Ceiling(); ok && SecondsOf(s.index, media.Segment{From: from, To: to}) < float64(c.refill) {
@@ -216,7 +216,10 @@ func (s Splitter) cut(from int, wish, lead float64) int {
 
 // mayEnd reports whether a segment that starts at from may end at a frame, if the video ends at all.
 func (s Splitter) mayEnd(from, at, all int) bool {
-	return at < all && at-from >= s.fewestFrames && s.longEnough(from, at) && s.longEnough(at, all) && s.fitsAround(at)
+	if at >= all || at-from < s.fewestFrames {
+		return false
+	}
+	return s.longEnough(from, at) && s.longEnough(at, all) && s.fitsAround(at)
 }
 
 // fitsAround is like [Splitter.fits] for the frames that are encoded. A new frame rate is constant, and

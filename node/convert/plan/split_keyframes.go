@@ -57,7 +57,9 @@ type naturalCuts struct {
 func (s Splitter) naturalCuts() naturalCuts {
 	keys := s.index.Keys
 	n := naturalCuts{interval: max(1, int(float64(s.plan.Video.KeyInterval())/s.plan.Video.framesPerInput()))}
-	if v := s.plan.Video; s.index.Loose || !v.PerScene && v.Codec.Name != spec.X264.Name && v.Codec.Name != spec.X265.Name { // the others mostly ignore scenes
+	v := s.plan.Video
+	followsScenes := v.PerScene || v.Codec.Name == spec.X264.Name || v.Codec.Name == spec.X265.Name // the others mostly ignore scenes
+	if s.index.Loose || !followsScenes {
 		return n
 	}
 	count, usual := map[int]int{}, 0

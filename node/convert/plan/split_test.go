@@ -213,7 +213,8 @@ func TestReasonsThatNeedNoIndex(t *testing.T) {
 		{"another size of picture", info, "mp4", spec.Options{Resolution: "480p", Channels: 2, Loudness: -16}, 0, ""},
 		{"sound", info, "mp3", spec.Options{}, 0, ""},
 	} {
-		if got := New(spectest.To(row.format, row.o), row.info).Splitter(row.rate, nil).WhyUnsplit(); (got == "") != (row.why == "") || !strings.Contains(got, row.why) {
+		got := New(spectest.To(row.format, row.o), row.info).Splitter(row.rate, nil).WhyUnsplit()
+		if (got == "") != (row.why == "") || !strings.Contains(got, row.why) {
 			t.Errorf("%s: %q, want %q", row.name, got, row.why)
 		}
 		if cuts := split(t, row.info, x, row.format, row.o, row.rate); row.why != "" && !strings.Contains(cuts.Whole, row.why) {

@@ -26,7 +26,7 @@ func TestNodesGoForGood(t *testing.T) {
 			cfg.Copies = 2
 			cfg.Timing.RepairWait, cfg.Timing.RepairEvery, cfg.Timing.CollectAfter = 3*time.Second, 200*time.Millisecond, time.Millisecond
 		})
-		admin := e2e.Root(t, m.Node(0))
+		admin := m.Node(0).Admin()
 		songs := map[string][]byte{}
 		for i := range 4 {
 			name := fmt.Sprintf("song%d.mp3", i)
@@ -87,7 +87,7 @@ func TestRemoveDoesNotCountCopiesOnAnAbsentNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, weighed(1, 1)) // keeps nothing
-		admin := e2e.Root(t, m.Node(0))
+		admin := m.Node(0).Admin()
 		dead, away := m.Add(weighed(1, 1)), m.Add(weighed(1, 1))
 		for i := 0; len(e2e.Stored(t, dead)) == 0; i++ {
 			e2e.Upload(t, admin, fmt.Sprintf("song%d.mp3", i), append(e2e.Generated(t, "song.mp3"), make([]byte, i)...))
@@ -121,7 +121,7 @@ func TestRemoveNodeWhileAnotherNeverReturns(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, weighed(1<<60, 2)) // has a copy of everything
-		admin := e2e.Root(t, m.Node(0))
+		admin := m.Node(0).Admin()
 		others := []*nodetest.Node{m.Add(weighed(1<<60, 2)), m.Add(weighed(1<<60, 2))}
 		e2e.Upload(t, admin, "song.mp3", e2e.Generated(t, "song.mp3"))
 		var dead []string

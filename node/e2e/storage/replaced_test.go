@@ -27,7 +27,7 @@ func TestDiskReplacement(t *testing.T) {
 			cfg.Copies = 2
 			cfg.Timing.RepairEvery, cfg.Timing.VoteLost, cfg.Timing.LookEvery = 200*time.Millisecond, time.Second, 300*time.Millisecond
 		})
-		admin := e2e.Root(t, m.Node(0))
+		admin := m.Node(0).Admin()
 		songs := map[string][]byte{}
 		for i := range 3 {
 			name := fmt.Sprintf("song%d.mp3", i)

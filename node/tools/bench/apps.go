@@ -9,7 +9,6 @@ import (
 	"io"
 	"maps"
 	"math"
-	"net/http"
 	"net/url"
 	"path/filepath"
 	"strconv"
@@ -100,11 +99,7 @@ type musicApp struct {
 func (a *musicApp) open(ctx context.Context, call string, args url.Values) (io.ReadCloser, error) {
 	maps.Copy(args, a.login)
 	args.Set("f", "json")
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, a.base+"/rest/"+call+"?"+args.Encode(), nil)
-	if err != nil {
-		return nil, err
-	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := mesh.Get(ctx, a.base+"/rest/"+call+"?"+args.Encode())
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -180,11 +179,7 @@ func (r *rig) watchIdle(ctx context.Context, period time.Duration) (use idleUse,
 }
 
 func (r *rig) logIndex(ctx context.Context) (uint64, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, r.URL(0)+"/workers/stats", nil)
-	if err != nil {
-		return 0, err
-	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := mesh.Get(ctx, r.URL(0)+"/workers/stats")
 	if err != nil {
 		return 0, err
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/node/tools/mesh"
 )
 
 // belongings are what people have besides files and jobs. The ledger's lock guards them.
@@ -172,11 +173,7 @@ func (b belongings) opened(ctx context.Context, node *httpapi.Client) (wrong []s
 }
 
 func (l link) open(ctx context.Context, node string) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node+l.path, nil)
-	if err != nil {
-		return err
-	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := mesh.Get(ctx, node+l.path)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -33,11 +32,7 @@ const slack = 100
 func remainsOf(ctx context.Context, m *mesh.Mesh, i int) (r remains, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.URL(i)+"/metrics", nil)
-	if err != nil {
-		return r, err
-	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := mesh.Get(ctx, m.URL(i)+"/metrics")
 	if err != nil {
 		return r, err
 	}

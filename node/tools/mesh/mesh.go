@@ -131,13 +131,18 @@ func (m *Mesh) votes(ctx context.Context) error {
 	}
 }
 
+// Get sends one request to a node, without the retries of malla's own client. The caller closes the body.
+func Get(ctx context.Context, url string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	return http.DefaultClient.Do(req)
+}
+
 // Voters asks node i how many nodes vote.
 func (m *Mesh) Voters(ctx context.Context, i int) (int, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.URL(i)+"/workers/stats", nil)
-	if err != nil {
-		return 0, err
-	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := Get(ctx, m.URL(i)+"/workers/stats")
 	if err != nil {
 		return 0, err
 	}
@@ -419,11 +424,7 @@ func (m *Mesh) Ready(ctx context.Context, i int) error {
 func (m *Mesh) ask(ctx context.Context, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.URL(i)+"/ready", nil)
-	if err != nil {
-		return err
-	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := Get(ctx, m.URL(i)+"/ready")
 	if err != nil {
 		return err
 	}

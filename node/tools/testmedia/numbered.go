@@ -1,12 +1,8 @@
 package testmedia
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"os/exec"
-	"strings"
 )
 
 const (
@@ -27,13 +23,9 @@ func Numbered(ctx context.Context, path string, seconds float64, args ...string)
 // Numbers decodes a film written by [Numbered], or a part of one, and returns the frame numbers in
 // display order. Any decoder complaint is an error.
 func Numbers(ctx context.Context, path string) ([]int, error) {
-	var said bytes.Buffer
-	cmd := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-xerror", "-i", path, "-map", "0:v:0",
-		"-fps_mode", "passthrough", "-vf", fmt.Sprintf("scale=%d:1:flags=area,format=gray", numberBits), "-f", "rawvideo", "-")
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if err != nil || said.Len() > 0 {
-		return nil, fmt.Errorf("decode: %w: %s", errors.Join(err, errComplained), strings.TrimSpace(said.String()))
+	out, err := decodeStrictly(ctx, path, "-vf", fmt.Sprintf("scale=%d:1:flags=area,format=gray", numberBits), "-f", "rawvideo")
+	if err != nil {
+		return nil, err
 	}
 	all := make([]int, len(out)/numberBits)
 	for i, light := range out {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -14,15 +15,24 @@ import (
 // Pictures decodes the whole file and returns the timestamp of each video frame, in seconds, in
 // display order. Any decoder complaint is an error.
 func Pictures(ctx context.Context, path string) ([]float64, error) {
+	out, err := decodeStrictly(ctx, path, "-map", "0:a?", "-f", "framecrc")
+	if err != nil {
+		return nil, err
+	}
+	return parseFrames(out)
+}
+
+// decodeStrictly returns what FFmpeg writes for every frame of the video. Any decoder complaint is an error.
+func decodeStrictly(ctx context.Context, path string, output ...string) ([]byte, error) {
+	input := []string{"-nostdin", "-v", "error", "-xerror", "-i", path, "-map", "0:v:0", "-fps_mode", "passthrough"}
 	var said bytes.Buffer
-	cmd := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-xerror", "-i", path,
-		"-map", "0:v:0", "-map", "0:a?", "-fps_mode", "passthrough", "-f", "framecrc", "-")
+	cmd := exec.CommandContext(ctx, "ffmpeg", slices.Concat(input, output, []string{"-"})...)
 	cmd.Stderr = &said
 	out, err := cmd.Output()
 	if err != nil || said.Len() > 0 {
 		return nil, fmt.Errorf("decode: %w: %s", errors.Join(err, errComplained), strings.TrimSpace(said.String()))
 	}
-	return parseFrames(out)
+	return out, nil
 }
 
 var errComplained = errors.New("the decoder complained")
