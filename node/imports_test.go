@@ -368,7 +368,7 @@ func TestImportsLeaveLinksAndHolesToInput(t *testing.T) {
 			t.Errorf("%s may import node/input/sparse, want only node/input to", from)
 		}
 	}
-	links := regexp.MustCompile(`\.Link(Served|Chunk)\(`)
+	links := regexp.MustCompile(`\.(ServedPath|LinkChunk)\(`)
 	err := filepath.WalkDir(".", func(file string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 			return err

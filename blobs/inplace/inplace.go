@@ -21,7 +21,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -254,15 +253,15 @@ func (s *Store) isVerified(p place, now Stamp) bool {
 	return time.Since(last.at) < verifiedFor && now.Changed.Equal(last.changed)
 }
 
-// LinkBlob creates dst as a symbolic link to the file that contains the whole blob, so that another
-// program can read it without a copy. The caller must remove dst and must not write to it.
-func (s *Store) LinkBlob(manifest blobs.Ref, dst string) error {
+// ServedPath returns the real path of an unchanged file that contains the whole blob, so that another
+// program can read it without a copy. The caller must not write to it.
+func (s *Store) ServedPath(manifest blobs.Ref) (path string, ok bool) {
 	for _, p := range s.places(manifest) {
 		if at, ok := s.wholeFilePath(p, manifest); ok {
-			return os.Symlink(at, dst)
+			return at, true
 		}
 	}
-	return blobs.ErrNotFound
+	return "", false
 }
 
 // wholeFilePath returns the real path of the file if ref names all of it and the file is unchanged.

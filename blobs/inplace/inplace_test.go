@@ -181,8 +181,8 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 		if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, ErrPrivate) || <-told != path {
 			t.Errorf("%s is read: %v", path, err)
 		}
-		if err := s.LinkBlob(m.Blob().Ref, filepath.Join(dir, "in")); !errors.Is(err, blobs.ErrNotFound) {
-			t.Errorf("a program may read %s: %v, want %v", path, err, blobs.ErrNotFound)
+		if at, ok := s.ServedPath(m.Blob().Ref); ok {
+			t.Errorf("a program may read %s at %s, want no path", path, at)
 		}
 		s.Drop(path)
 	}
@@ -196,12 +196,8 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 	if got, err := read(t, s, m.Chunks[0]); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("a link reads %d bytes, %v", len(got), err)
 	}
-	in := filepath.Join(dir, "in")
-	if err := s.LinkBlob(m.Blob().Ref, in); err != nil {
-		t.Fatal(err)
-	}
-	if to, err := os.Readlink(in); err != nil || to == file {
-		t.Errorf("a program reads %s, %v, want to other than %q", to, err, file)
+	if to, ok := s.ServedPath(m.Blob().Ref); !ok || to == file {
+		t.Errorf("a program reads %s, %t, want to other than %q", to, ok, file)
 	}
 }
 

@@ -15,10 +15,8 @@ type overlay struct {
 	files *Store
 }
 
-// LinkBlob is [Store.LinkBlob].
-func (o overlay) LinkBlob(manifest blobs.Ref, dst string) error {
-	return o.files.LinkBlob(manifest, dst)
-}
+// ServedPath is [Store.ServedPath].
+func (o overlay) ServedPath(manifest blobs.Ref) (string, bool) { return o.files.ServedPath(manifest) }
 
 // Link creates dst as a hard link to a chunk in the cache.
 func (o overlay) Link(ctx context.Context, ref blobs.Ref, dst string) error {

@@ -427,7 +427,8 @@ func TestWriteToAndFill(t *testing.T) {
 			}
 		}
 		dst := filepath.Join(t.TempDir(), "input")
-		if err := input.Stored(m.nodes[0], blobs.Blob{Ref: blobs.RefOf([]byte("nothing")), Size: 1}).Place(t.Context(), dst); !errors.Is(err, blobs.ErrNotFound) {
+		nothing := blobs.Blob{Ref: blobs.RefOf([]byte("nothing")), Size: 1}
+		if err := input.Stored(m.nodes[0], nothing).Place(t.Context(), dst); !errors.Is(err, blobs.ErrNotFound) {
 			t.Errorf("fill with nothing = %v, want %v", err, blobs.ErrNotFound)
 		}
 		if _, err := os.Stat(dst); !errors.Is(err, os.ErrNotExist) {

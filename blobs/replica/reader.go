@@ -343,11 +343,16 @@ func (b *reader) dropPrefetched(n int) {
 	b.prefetched = b.prefetched[n:]
 }
 
-// LinkServed creates dst as a link to the blob, if that is an unchanged file in a served folder on this node.
+// ServedPath returns where the blob is, if that is an unchanged file in a served folder on this node.
 // The caller must not write to it.
-func (r *Replica) LinkServed(ref blobs.Ref, dst string) bool {
-	files, ok := r.cfg.Cache.(interface{ LinkBlob(blobs.Ref, string) error })
-	return ok && files.LinkBlob(ref, dst) == nil
+func (r *Replica) ServedPath(ref blobs.Ref) (path string, ok bool) {
+	files, ok := r.cfg.Cache.(interface {
+		ServedPath(blobs.Ref) (string, bool)
+	})
+	if !ok {
+		return "", false
+	}
+	return files.ServedPath(ref)
 }
 
 // LinkChunk creates dst as a hard link to a chunk of a blob. The caller must not write to it. A chunk that this

@@ -45,7 +45,8 @@ func newRig(t *testing.T) *rig {
 
 func (r *rig) prober(t *testing.T, ff probe.Inspector) *probe.Prober {
 	t.Helper()
-	p, err := probe.New(probe.Config{State: r.Mesh, Proposer: r.Mesh, Blobs: r.Mesh, Intake: r.Mesh, FFmpeg: ff, Scratch: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})
+	p, err := probe.New(probe.Config{State: r.Mesh, Proposer: r.Mesh, Blobs: r.Mesh, Intake: r.Mesh, FFmpeg: ff,
+		Scratch: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -76,9 +76,7 @@ func (s *store) OpenChunks(_ context.Context, _ []blobs.Ref, size int64) blobs.R
 	}{io.NewSectionReader(s, 0, size), io.NopCloser(nil)}
 }
 
-func (s *store) LinkServed(ref blobs.Ref, path string) bool {
-	return s.served.LinkBlob(ref, path) == nil
-}
+func (s *store) ServedPath(ref blobs.Ref) (string, bool) { return s.served.ServedPath(ref) }
 
 func (s *store) Chunks(context.Context, blobs.Blob) ([]blobs.Ref, error) {
 	refs := make([]blobs.Ref, filmChunks+1)
@@ -302,6 +300,27 @@ func TestContractChangedFileIsNoticed(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestReaderTellsTwinsApart(t *testing.T) {
+	eachKind(t, func(t *testing.T, r *rig) {
+		if r.path == "" {
+			return
+		}
+		f, err := r.open(Want{})
+		must(t, err)
+		defer f.Close()
+		first := r.path
+		r.dir = t.TempDir()
+		r.serve()
+		if err := f.Check(nil); err != nil {
+			t.Errorf("got %v when a twin is served too, want none", err)
+		}
+		must(t, errors.Join(os.Remove(first), os.WriteFile(first, []byte("other"), 0o600)))
+		if err := f.Check(nil); err != ErrChanged {
+			t.Errorf("got %v when only the twin is left, want %v", err, ErrChanged)
+		}
+	})
 }
 
 func TestContractChangedFileIsReadFromItsCopies(t *testing.T) {

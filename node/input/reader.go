@@ -22,6 +22,7 @@ type Reader struct {
 	ranges Ranges // nil until it is needed
 
 	served *os.File    // opened through a link; nil unless the source is a file of this machine
+	target string      // of the link
 	was    os.FileInfo // of served, when it was opened
 }
 
@@ -32,7 +33,8 @@ func (s Source) Unlinked(ctx context.Context) *Reader { return &Reader{ctx: ctx,
 // Reader is like [Source.Unlinked], but reads a file of this machine directly, through a link at path.
 func (s Source) Reader(ctx context.Context, path string) *Reader {
 	r := s.Unlinked(ctx)
-	if !s.linkServed(path) {
+	target, ok := s.servedPath()
+	if !ok || os.Symlink(target, path) != nil {
 		return r
 	}
 	file, err := os.Open(path)
@@ -44,7 +46,7 @@ func (s Source) Reader(ctx context.Context, path string) *Reader {
 		os.Remove(path)
 		return r
 	}
-	r.served = file
+	r.served, r.target = file, target
 	return r
 }
 
@@ -100,12 +102,12 @@ func (r *Reader) CheckUnchanged(err error) error {
 	}
 
 	// Programs open the file by its name, so they may have got another one.
-	again := r.served.Name() + ".again"
-	if r.source.linkServed(again) {
-		os.Remove(again)
+	path, intact := r.source.servedPath()
+	named, gone := os.Stat(r.target)
+	same := path == r.target || (gone == nil && os.SameFile(named, now)) // the path may be that of a twin
+	if intact && same {
 		return err
 	}
-	_, gone := os.Stat(r.served.Name())
 	if err == nil && errors.Is(gone, os.ErrNotExist) { // only moved or removed, after they had opened it
 		return nil
 	}

@@ -33,8 +33,8 @@ type Disk interface {
 type Blobs interface {
 	Disk
 	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
-	// LinkServed creates path as a link to the blob, if that is an unchanged file that this node serves.
-	LinkServed(ref blobs.Ref, path string) bool
+	// ServedPath returns where the blob is, if that is an unchanged file that this node serves.
+	ServedPath(ref blobs.Ref) (path string, ok bool)
 	// Chunks returns the refs of the blob's chunks, and then that of its manifest.
 	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
 	// LinkChunk creates path as a hard link to a chunk of the blob, which it fetches if necessary.
@@ -60,8 +60,8 @@ func (s Source) Size() int64 { return s.size }
 
 // A kind is what differs between sources.
 type kind interface {
-	// linkServed creates path as a link to the whole file, if that is on this machine and unchanged.
-	linkServed(path string) bool
+	// servedPath returns where the whole file is, if that is on this machine and unchanged.
+	servedPath() (path string, ok bool)
 	// chunks returns the chunks that can be linked, from the first one on.
 	chunks(ctx context.Context) []blobs.Ref
 	linkChunk(ctx context.Context, chunk blobs.Ref, path string) error
@@ -78,7 +78,7 @@ type stored struct {
 	blob blobs.Blob
 }
 
-func (s stored) linkServed(path string) bool { return s.from.LinkServed(s.blob.Ref, path) }
+func (s stored) servedPath() (string, bool) { return s.from.ServedPath(s.blob.Ref) }
 
 func (s stored) chunks(ctx context.Context) []blobs.Ref {
 	if s.blob.Ref.IsProvisional() {
@@ -124,7 +124,7 @@ type upload struct {
 	horizon int64
 }
 
-func (upload) linkServed(string) bool { return false }
+func (upload) servedPath() (string, bool) { return "", false }
 
 func (u upload) chunks(context.Context) []blobs.Ref {
 	return u.record.Resumable.Chunks[:u.record.Resumable.Stored/blobs.ChunkSize]
@@ -139,7 +139,7 @@ func Remote(from Ranges, size int64, disk Disk) Source { return Source{remote{fr
 
 type remote struct{ from Ranges }
 
-func (remote) linkServed(string) bool                             { return false }
+func (remote) servedPath() (string, bool)                         { return "", false }
 func (remote) chunks(context.Context) []blobs.Ref                 { return nil }
 func (remote) linkChunk(context.Context, blobs.Ref, string) error { return errors.ErrUnsupported }
 func (r remote) open(context.Context) (Ranges, error)             { return r.from, nil }

@@ -35,10 +35,13 @@ func (d desk) Propose(_ context.Context, cmd state.Command) (state.Result, error
 	return d.Apply(d.View().Index()+1, data)
 }
 
-// served has every blob as an empty file of this machine.
+// served has every blob as some file of this machine.
 type served struct{ input.Blobs }
 
-func (served) LinkServed(_ blobs.Ref, path string) bool { return os.WriteFile(path, nil, 0o600) == nil }
+func (served) ServedPath(blobs.Ref) (string, bool) {
+	path, err := os.Executable()
+	return path, err == nil
+}
 
 func (d desk) Write(context.Context, string, io.Reader, int64) (blobs.Blob, error) {
 	return blobs.Blob{}, errors.New("nothing was seen")

@@ -255,7 +255,8 @@ func (c syncCase) stream(t *testing.T) {
 
 // song plays the audio as music apps do.
 func (c syncCase) song(t *testing.T, format transcode.FrameFormat) {
-	m := &songMaker{Blobs: servedDisk{disk{c.path}}, FFmpeg: transcode.New(c.runner), Recall: func(state.Content) media.Info { return c.info }, Scratch: t.TempDir()}
+	m := &songMaker{Blobs: servedDisk{disk{c.path}}, FFmpeg: transcode.New(c.runner),
+		Recall: func(state.Content) media.Info { return c.info }, Scratch: t.TempDir()}
 	var parts []string
 	for p := (part{track: songTracks[format] + "64", file: string(format)}); p.firstFrame() < framesOf(format, c.info); p.clip++ {
 		parts = append(parts, p.String())

@@ -54,7 +54,7 @@ func (disk) LinkChunk(context.Context, blobs.Ref, blobs.Ref, string) error {
 // servedDisk has that file in a served folder.
 type servedDisk struct{ disk }
 
-func (d servedDisk) LinkServed(_ blobs.Ref, path string) bool { return os.Symlink(d.path, path) == nil }
+func (d servedDisk) ServedPath(blobs.Ref) (string, bool) { return d.path, true }
 
 // film is an item that was made by ffmpeg with these arguments.
 func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, plan) {
@@ -229,4 +229,4 @@ func TestFilmsAsPeopleHaveThem(t *testing.T) {
 	}
 }
 
-func (disk) LinkServed(blobs.Ref, string) bool { return false }
+func (disk) ServedPath(blobs.Ref) (string, bool) { return "", false }

@@ -16,6 +16,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/input/sparse"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 )
 
 // largeFilmSize leaves holes that are longer than any readahead.
@@ -24,6 +25,7 @@ const largeFilmSize = 1 << 30
 // A largeFilm adds an input of ones to a mesh, under the zero Ref. Its whole file is one byte long.
 type largeFilm struct {
 	*mesh
+	whole   string
 	encoded *bool
 }
 
@@ -44,10 +46,8 @@ func (f largeFilm) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error
 	}{io.NewSectionReader(f, 0, largeFilmSize), io.NopCloser(nil)}, nil
 }
 
-// LinkServed finds the whole film on this machine once its spans were read, so that the test copies no gigabyte.
-func (f largeFilm) LinkServed(_ blobs.Ref, path string) bool {
-	return *f.encoded && os.WriteFile(path, []byte{1}, 0o600) == nil
-}
+// ServedPath finds the whole film on this machine once its spans were read, so that the test copies no gigabyte.
+func (f largeFilm) ServedPath(blobs.Ref) (string, bool) { return f.whole, *f.encoded }
 
 // byteAt returns a byte of a file, or 0 after its end.
 func byteAt(t *testing.T, path string, at int64) byte {
@@ -90,7 +90,7 @@ func encodeOfLargeFilm(t *testing.T, inspect func(input string)) (sizes []int64)
 	}
 	w, stop := m.start()
 	stop()
-	w.cfg.Blobs = largeFilm{m, &encoded}
+	w.cfg.Blobs = largeFilm{m, mediatest.Write(t, "whole", []byte{1}), &encoded}
 	run := &taskRun{task: state.Task{Kind: state.Segment, From: 40, To: 60}, dir: t.TempDir()}
 	run.info.Container = media.MOV // in which the first frame need not be a keyframe
 	run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 720, Height: 576, Interlaced: true}}

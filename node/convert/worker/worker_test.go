@@ -161,7 +161,7 @@ func (m *mesh) Propose(_ context.Context, cmd state.Command) (state.Result, erro
 
 func (m *mesh) View() *state.View { return m.state.View() }
 
-func (m *mesh) LinkServed(blobs.Ref, string) bool { return false }
+func (m *mesh) ServedPath(blobs.Ref) (string, bool) { return "", false }
 
 func (m *mesh) Chunks(_ context.Context, b blobs.Blob) ([]blobs.Ref, error) {
 	return make([]blobs.Ref, blobs.ChunkCount(b.Size)+1), nil

@@ -9,10 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
-	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/poll"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
@@ -73,9 +74,8 @@ func TestLargeUploadGetsItsPosterAndAComparisonWithoutACopy(t *testing.T) {
 	if err := call("POST", "/convert/preview?at=1000", ask); err != nil {
 		t.Fatal(err)
 	}
-	var now api.Media
-	nodetest.Eventually(t, "the film has a poster", func() error { return call("GET", "/media/"+film.ID+"/poster", "") })
-	if now, err = c.Info(t.Context(), film.ID); err != nil || now.Waveform == "" {
+	poll.Within(t, 10*time.Minute, "the film has a poster", func() error { return call("GET", "/media/"+film.ID+"/poster", "") })
+	if now, err := c.Info(t.Context(), film.ID); err != nil || now.Waveform == "" {
 		t.Errorf("got %+v, %v, want a waveform too", now, err)
 	}
 	written := bytesWritten(t) - uploaded

@@ -82,7 +82,7 @@ func (*Mesh) LinkChunk(context.Context, blobs.Ref, blobs.Ref, string) error {
 	return errors.ErrUnsupported
 }
 
-func (*Mesh) LinkServed(blobs.Ref, string) bool { return false }
+func (*Mesh) ServedPath(blobs.Ref) (string, bool) { return "", false }
 
 func (m *Mesh) Reserve(int64) (func(), error) {
 	if m.Full {
