@@ -1,6 +1,10 @@
 package blobs
 
-import "time"
+import (
+	"context"
+	"net/http"
+	"time"
+)
 
 // Peer describes a node of the mesh as a place to store chunks.
 type Peer struct {
@@ -25,3 +29,12 @@ func (p Peer) AcceptsChunks() bool { return p.Alive && !p.Full && p.CopiesCount(
 
 // Missing reports whether the node is offline and may have chunks that no other node has.
 func (p Peer) Missing() bool { return !p.Alive && !p.ConvertOnly }
+
+// Peers lists the nodes of the mesh and sends requests to them.
+type Peers interface {
+	// Nodes returns all members, including this node and offline nodes that have not been removed.
+	// The caller may modify the slice.
+	Nodes() []Peer
+	// Do sends the request, whose URL is only a path, to exactly that node.
+	Do(ctx context.Context, node string, req *http.Request) (*http.Response, error)
+}

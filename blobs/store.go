@@ -64,3 +64,16 @@ func (r ReaderAt) ReadAt(b []byte, off int64) (int, error) {
 	}
 	return n, err
 }
+
+// An Opener reads stored blobs.
+type Opener interface {
+	Open(ctx context.Context, ref Ref) (Reader, error)
+}
+
+// A Writer stores blobs in the mesh.
+type Writer interface {
+	// Write stores the bytes on enough nodes, under an id chosen by the caller.
+	Write(ctx context.Context, id string, r io.Reader, limit int64) (Blob, error)
+	// Forget releases the id, once a record references the blob or it is not needed.
+	Forget(id string) error
+}

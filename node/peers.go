@@ -28,7 +28,7 @@ type peers struct {
 	helpers helperDirectory
 }
 
-// Nodes implements [replica.Peers] and [upload.Peers]. Membership comes from the replicated state,
+// Nodes implements [blobs.Peers]. Membership comes from the replicated state,
 // liveness from gossip.
 func (p *peers) Nodes() []blobs.Peer {
 	var all []blobs.Peer
@@ -38,7 +38,7 @@ func (p *peers) Nodes() []blobs.Peer {
 	return all
 }
 
-// Do implements [replica.Peers] and [upload.Peers].
+// Do implements [blobs.Peers].
 func (p *peers) Do(ctx context.Context, node string, req *http.Request) (*http.Response, error) {
 	return p.link.Do(ctx, node, req)
 }

@@ -171,7 +171,7 @@ func (m *mesh) name(refs ...blobs.Ref) {
 	m.referenced = refs
 }
 
-// Nodes implements replica.Peers.
+// Nodes implements blobs.Peers.
 func (nd *node) Nodes() []blobs.Peer {
 	var peers []blobs.Peer
 	for _, n := range nd.mesh.nodes {
@@ -184,7 +184,7 @@ func (nd *node) Nodes() []blobs.Peer {
 
 var errDead = errors.New("connection refused")
 
-// Do implements replica.Peers.
+// Do implements blobs.Peers.
 func (nd *node) Do(ctx context.Context, id string, req *http.Request) (*http.Response, error) {
 	for _, n := range nd.mesh.nodes {
 		if n.id != id {

@@ -31,7 +31,6 @@ import (
 	"io"
 	"iter"
 	"log/slog"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -87,15 +86,6 @@ type Checkable interface {
 	Damage() (found, healed int64)
 }
 
-// Peers lists the nodes of the mesh and sends requests to them.
-type Peers interface {
-	// Nodes returns all members, including this node and offline nodes that have not been removed.
-	// The caller may modify the slice.
-	Nodes() []blobs.Peer
-	// Do sends the request, whose URL is only a path, to exactly that node.
-	Do(ctx context.Context, node string, req *http.Request) (*http.Response, error)
-}
-
 // Ack specifies how many copies of a chunk must be durable on distinct nodes before a write is
 // acknowledged.
 type Ack string
@@ -112,7 +102,7 @@ type Config struct {
 	Ack    Ack    // how many copies are durable when Spread returns; default AckMajority
 	Local  Local
 	Cache  blobs.Store // for chunks that other nodes hold; if nil, they stay in memory while they are read
-	Peers  Peers
+	Peers  blobs.Peers
 	Logger *slog.Logger // nil discards
 
 	// Referenced yields every blob that one view of the replicated state references, with the

@@ -14,14 +14,6 @@ import (
 	"malla/blobs"
 )
 
-// Peers lists the nodes of the mesh and sends requests to them.
-type Peers interface {
-	// Nodes returns all members, including this node and offline nodes.
-	Nodes() []blobs.Peer
-	// Do sends the request, whose URL is only a path, to exactly that node.
-	Do(ctx context.Context, node string, req *http.Request) (*http.Response, error)
-}
-
 const (
 	uploadsPath = "/uploads/"
 	maxClaim    = 1 << 20 // bytes

@@ -94,7 +94,7 @@ type Config struct {
 	BeforeKeep func() error // called before [Store.Keep] writes anything; may be nil
 
 	Self  string // id of this node
-	Peers Peers
+	Peers blobs.Peers
 	// Patience is the timeout for requests to other nodes. Default 3 seconds.
 	Patience time.Duration
 

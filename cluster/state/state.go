@@ -220,3 +220,13 @@ func (v *View) Len() int {
 // Changed returns a channel that is closed when there is a newer view. To watch without missing a
 // change, take a view, act on it, wait on that view's channel, and repeat.
 func (v *View) Changed() <-chan struct{} { return v.changed }
+
+// Views provides the replicated state.
+type Views interface {
+	View() *View
+}
+
+// A Proposer appends commands to the replicated log.
+type Proposer interface {
+	Propose(ctx context.Context, cmd Command) (Result, error)
+}

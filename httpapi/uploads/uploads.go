@@ -24,7 +24,7 @@ type Config struct {
 	Env       endpoint.Env
 	Items     *items.Presenter
 	Downloads func(endpoint.Core) endpoint.Downloads
-	State     uploads.States
+	State     state.Views
 	Proposer  uploads.Proposer
 	Mesh      nodes.Mesh
 	Peers     Peers

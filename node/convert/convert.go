@@ -29,8 +29,8 @@ import (
 // Config configures a [Planner].
 type Config struct {
 	Node     state.NodeID
-	State    probe.States
-	Proposer probe.Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Inputs   *probe.Prober
 	Encoder  *encode.Encoder // nil if this node has no FFmpeg
 

@@ -27,16 +27,11 @@ import (
 
 // Config configures [Syncer]. All fields must be set.
 type Config struct {
-	State    pipeline.States
-	Proposer pipeline.Proposer
-	Blobs    Blobs
+	State    state.Views
+	Proposer state.Proposer
+	Blobs    blobs.Opener
 	Song     func(state.Content) (song state.Content, ending string) // returns the description and extension of a track cut out of such a file
 	Logger   *slog.Logger
-}
-
-// Blobs reads stored bytes.
-type Blobs interface {
-	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
 
 // Syncer keeps cue tracks in sync with their cue sheets. Create it with New.

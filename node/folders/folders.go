@@ -17,7 +17,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"path/filepath"
 	"sync"
@@ -33,11 +32,11 @@ import (
 // Config configures [Folders]. All fields must be set unless they have a default or may be nil.
 type Config struct {
 	Node       state.NodeID
-	State      States
-	Proposer   Proposer
+	State      state.Views
+	Proposer   state.Proposer
 	Arrive     func(ctx context.Context, one state.Arrival) (state.Media, uint64, error) // adds a stored blob to the library
 	Store      Store
-	Uploads    Uploads
+	Uploads    blobs.Writer
 	Stored     func(ctx context.Context, m blobs.Manifest) bool         // whether enough nodes have copies of a blob
 	Nowhere    func(ctx context.Context, all []blobs.Blob) []blobs.Blob // those that are certainly incomplete in the mesh
 	Dir        string                                                   // directory for the scan caches, which avoid reading files again
@@ -55,28 +54,10 @@ type Config struct {
 	Index func(ctx context.Context, item state.Media, blocks *matroska.BlockLister)
 }
 
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
 // Store serves chunks directly from the files in a folder.
 type Store interface {
 	Keep(path string, v inplace.Version, m *blobs.Manifest, hashed time.Time)
 	Drop(path string)
-}
-
-// Uploads stores replicated copies of files, as for user uploads.
-type Uploads interface {
-	// Write stores the bytes on enough nodes, under an id chosen by the caller.
-	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
-	// Forget releases the id, once a record references the blob or it is not needed.
-	Forget(id string) error
 }
 
 // Folders manages the folders that this node serves.

@@ -47,7 +47,7 @@ func (l *library) arrive(ctx context.Context, one state.Arrival) (state.Media, u
 }
 
 // add takes any file as one of that kind.
-func add(ctx context.Context, by Proposer, l *library, one state.Arrival, kind string) (state.Media, uint64, error) {
+func add(ctx context.Context, by state.Proposer, l *library, one state.Arrival, kind string) (state.Media, uint64, error) {
 	done, err := by.Propose(ctx, state.AddMedia{
 		ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: state.Content{Blob: one.Blob, Kind: kind},
 		Place: one.Path, Written: one.Written, Source: one.Source, In: one.In, Recording: one.Recording, Replace: one.Replace, At: time.Now(),

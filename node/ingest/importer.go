@@ -30,8 +30,8 @@ import (
 // Config configures an [Importer].
 type Config struct {
 	Node     state.NodeID
-	State    probe.States
-	Proposer probe.Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Blobs    input.Blobs
 	Probe    *probe.Prober
 	Copier   Copier

@@ -33,9 +33,9 @@ import (
 type Config struct {
 	Node     state.NodeID
 	State    *state.State
-	Proposer previews.Proposer
+	Proposer state.Proposer
 	Blobs    input.Blobs
-	Intake   previews.BlobWriter
+	Intake   blobs.Writer
 	FFmpeg   *ffmpeg.Runner
 	Makers   func() []blobs.Holder          // the nodes that can currently make fingerprints
 	Recall   func(state.Content) media.Info // rebuilds the probe result of an item

@@ -47,8 +47,8 @@ type Services struct {
 // Config configures a [Fetcher]. All fields but Services must be set.
 type Config struct {
 	Services Services
-	State    pipeline.States
-	Proposer pipeline.Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Intake   BlobWriter
 	Used     func() time.Time // when a user last sent a request to this node
 	Now      func() time.Time

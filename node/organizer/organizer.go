@@ -18,17 +18,12 @@ import (
 
 // Config is what an Organizer needs. All fields must be set.
 type Config struct {
-	State    pipeline.States
-	Proposer pipeline.Proposer
-	Blobs    Blobs
+	State    state.Views
+	Proposer state.Proposer
+	Blobs    blobs.Opener
 	Leads    func() bool // whether this node is the leader
 	Now      func() time.Time
 	Logger   *slog.Logger
-}
-
-// Blobs reads stored bytes.
-type Blobs interface {
-	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
 
 // An Organizer maintains the libraries of all users.

@@ -37,14 +37,9 @@ type Stage interface {
 // Idle is the wait of a stage that has nothing left to do.
 const Idle = 24 * time.Hour
 
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
 // A Runner runs a stage.
 type Runner struct {
-	State States
+	State state.Views
 	Start func() Stage
 	// Pause is the time between a change and the step that handles it, so that changes are handled in batches.
 	Pause time.Duration
@@ -94,15 +89,10 @@ func awaitEvent(ctx context.Context, event <-chan struct{}, timeout time.Duratio
 	return false
 }
 
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
 const proposeTimeout = 5 * time.Second
 
 // Commit proposes commands in order, and stops at the first that fails or takes too long.
-func Commit[C state.Command](ctx context.Context, p Proposer, cmds ...C) error {
+func Commit[C state.Command](ctx context.Context, p state.Proposer, cmds ...C) error {
 	for _, cmd := range cmds {
 		proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
 		_, err := p.Propose(proposing, cmd)

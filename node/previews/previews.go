@@ -18,7 +18,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"slices"
@@ -37,10 +36,10 @@ import (
 // Config configures a [Generator].
 type Config struct {
 	Node     state.NodeID
-	State    States
-	Proposer Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Blobs    input.Blobs
-	Intake   BlobWriter
+	Intake   blobs.Writer
 	FFmpeg   Sampler
 	Makers   func() []blobs.Holder                                   // the nodes that currently convert
 	Recall   func(state.Content) media.Info                          // rebuilds the probe result of an item
@@ -50,24 +49,6 @@ type Config struct {
 	Scratch  string                                                  // directory for temporary files; emptied at start
 	Metrics  Metrics
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
-// BlobWriter stores preview packs.
-type BlobWriter interface {
-	// Write stores the bytes on enough nodes, under an id chosen by the caller.
-	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
-	// Forget releases the id, once a record references the blob or it is not needed.
-	Forget(id string) error
 }
 
 // Sampler samples frames and audio from a file with FFmpeg.

@@ -24,32 +24,14 @@ import (
 
 // Config configures a [Prober].
 type Config struct {
-	State    States
-	Proposer Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Blobs    input.Blobs
-	Intake   BlobWriter
+	Intake   blobs.Writer
 	Arriving arriving.Uploads
 	FFmpeg   Inspector // nil if this node has no FFmpeg
 	Scratch  string    // directory for temporary files; emptied at start
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
-// BlobWriter stores blobs derived from uploads, such as video indexes.
-type BlobWriter interface {
-	// Write stores the bytes on enough nodes, under an id chosen by the caller.
-	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
-	// Forget releases the id, once a record references the blob or it is not needed.
-	Forget(id string) error
 }
 
 // Inspector runs FFmpeg on media files.

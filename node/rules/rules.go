@@ -21,8 +21,8 @@ import (
 
 // Config holds the dependencies of [Run].
 type Config struct {
-	State    pipeline.States
-	Proposer pipeline.Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Convert  func(context.Context, state.Media, state.Conversion) (state.Job, uint64, error)
 	Readable func(context.Context, *state.Media) bool
 	Slots    func() []int // of each node that converts

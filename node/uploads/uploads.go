@@ -18,7 +18,7 @@ import (
 
 // Config is what a Manager needs. All fields must be set.
 type Config struct {
-	State    States
+	State    state.Views
 	Proposer Proposer
 	Store    *upload.Store                                             // this node's disk
 	Import   func(ctx context.Context, id string) error                // adds a complete upload on this node to its owner's library
@@ -30,11 +30,6 @@ type Config struct {
 	Leads    func() bool                                               // whether this node is the leader
 	Now      func() time.Time
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
 }
 
 // Proposer appends commands to the replicated log.

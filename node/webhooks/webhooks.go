@@ -19,17 +19,12 @@ import (
 
 // Config holds the dependencies of [Run].
 type Config struct {
-	State    States
-	Proposer pipeline.Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Alive    func() map[state.NodeID]bool // for each node of the mesh, whether it responds
 	Grace    time.Duration                // how long a node must not respond until it counts as down
 	Now      func() time.Time
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
 }
 
 const (

@@ -19,20 +19,10 @@ import (
 
 // Config configures [Buffer]. All fields must be set.
 type Config struct {
-	State    States
-	Proposer Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Now      func() time.Time
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
 }
 
 // Buffer buffers the uncommitted changes of one node.

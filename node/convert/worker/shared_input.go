@@ -15,7 +15,7 @@ import (
 
 // sharedInputs holds one copy of a job's input for all its tasks on this node, however many slots there are.
 type sharedInputs struct {
-	state   States
+	state   state.Views
 	scratch string
 	log     *slog.Logger
 

@@ -11,7 +11,6 @@ package worker
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -33,8 +32,8 @@ import (
 // Config configures a [Worker].
 type Config struct {
 	Node     state.NodeID
-	State    States
-	Proposer Proposer
+	State    state.Views
+	Proposer state.Proposer
 	Blobs    input.Blobs
 	Intake   BlobWriter
 	Arriving arriving.Uploads
@@ -53,22 +52,9 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
-}
-
 // BlobWriter stores the output of tasks.
 type BlobWriter interface {
-	// Write stores the bytes on enough nodes, under an id chosen by the caller.
-	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
-	// Forget releases the id, once a record references the blob.
-	Forget(id string) error
+	blobs.Writer
 	// Discard deletes what was written under the id and will never be referenced.
 	Discard(ctx context.Context, id string) error
 }

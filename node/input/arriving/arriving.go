@@ -19,14 +19,9 @@ type Blobs interface {
 	OpenChunks(ctx context.Context, chunks []blobs.Ref, size int64) blobs.Reader
 }
 
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
 // Uploads opens unfinished uploads.
 type Uploads struct {
-	State States
+	State state.Views
 	Blobs Blobs
 }
 
