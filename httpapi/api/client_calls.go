@@ -30,8 +30,8 @@ func (c *Client) Setup(ctx context.Context, setupToken, username, password strin
 }
 
 func (c *Client) signIn(ctx context.Context, path string, who any) (Token, error) {
-	var t Token
-	if err := c.call(ctx, http.MethodPost, path, who, &t); err != nil {
+	t, err := send[Token](ctx, c, http.MethodPost, path, who)
+	if err != nil {
 		return t, err
 	}
 	c.setToken(t.AccessToken)
@@ -55,8 +55,7 @@ func (c *Client) ChangePassword(ctx context.Context, password, new string) (Toke
 
 // ChangePasswordWith is like ChangePassword, but can keep the API tokens.
 func (c *Client) ChangePasswordWith(ctx context.Context, ask NewPassword) (Token, error) {
-	var t Token
-	err := c.call(ctx, http.MethodPut, "/auth/password", ask, &t)
+	t, err := send[Token](ctx, c, http.MethodPut, "/auth/password", ask)
 	if err == nil {
 		c.setToken(t.AccessToken)
 	}
@@ -67,9 +66,7 @@ func (c *Client) ChangePasswordWith(ctx context.Context, ask NewPassword) (Token
 func (c *Client) Me(ctx context.Context) (Me, error) { return get[Me](ctx, c, "/auth/me") }
 
 func get[T any](ctx context.Context, c *Client, path string) (T, error) {
-	var v T
-	err := c.call(ctx, http.MethodGet, path, nil, &v)
-	return v, err
+	return send[T](ctx, c, http.MethodGet, path, nil)
 }
 
 // MediaQuery filters the library. The zero value selects everything.
@@ -135,9 +132,7 @@ func (c *Client) SignURL(ctx context.Context, ref string, minutes int) (SignedUR
 	if minutes > 0 {
 		path += "?minutes=" + strconv.Itoa(minutes)
 	}
-	var s SignedURL
-	err := c.call(ctx, http.MethodPost, path, nil, &s)
-	return s, err
+	return send[SignedURL](ctx, c, http.MethodPost, path, nil)
 }
 
 // ConvertAll queues the same conversion for several files and returns one result per file, in
@@ -218,23 +213,17 @@ func (c *Client) WaitJob(ctx context.Context, id string, seen func(Job)) (Job, e
 
 // Share creates a public link to an item, valid for one minute to seven days.
 func (c *Client) Share(ctx context.Context, ref string, minutes int) (Shared, error) {
-	var s Shared
-	err := c.call(ctx, http.MethodPost, fmt.Sprintf("/share/%s?minutes=%d", url.PathEscape(files.ReadableName(ref)), minutes), nil, &s)
-	return s, err
+	return send[Shared](ctx, c, http.MethodPost, fmt.Sprintf("/share/%s?minutes=%d", url.PathEscape(files.ReadableName(ref)), minutes), nil)
 }
 
 // MakeShare creates a public link of any kind.
 func (c *Client) MakeShare(ctx context.Context, ask NewShare) (Share, error) {
-	var s Share
-	err := c.call(ctx, http.MethodPost, "/shares", ask, &s)
-	return s, err
+	return send[Share](ctx, c, http.MethodPost, "/shares", ask)
 }
 
 // ChangeShare changes the options of a public link.
 func (c *Client) ChangeShare(ctx context.Context, id string, terms ShareTerms) (Share, error) {
-	var s Share
-	err := c.call(ctx, http.MethodPatch, "/shares/"+url.PathEscape(id), terms, &s)
-	return s, err
+	return send[Share](ctx, c, http.MethodPatch, "/shares/"+url.PathEscape(id), terms)
 }
 
 // Shares lists the active public links.

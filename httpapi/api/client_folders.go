@@ -72,15 +72,13 @@ func (c *Client) Sources(ctx context.Context) ([]Source, error) {
 }
 
 // AddSource makes a node serve a folder.
-func (c *Client) AddSource(ctx context.Context, ask NewSource) (made Source, err error) {
-	err = c.call(ctx, http.MethodPost, "/sources", ask, &made)
-	return made, err
+func (c *Client) AddSource(ctx context.Context, ask NewSource) (Source, error) {
+	return send[Source](ctx, c, http.MethodPost, "/sources", ask)
 }
 
 // ChangeSource changes the options of a served folder.
-func (c *Client) ChangeSource(ctx context.Context, id string, ask SourceChange) (changed Source, err error) {
-	err = c.call(ctx, http.MethodPatch, "/sources/"+url.PathEscape(id), ask, &changed)
-	return changed, err
+func (c *Client) ChangeSource(ctx context.Context, id string, ask SourceChange) (Source, error) {
+	return send[Source](ctx, c, http.MethodPatch, "/sources/"+url.PathEscape(id), ask)
 }
 
 // Uncopied returns the files of a served folder that other nodes do not have.

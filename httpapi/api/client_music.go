@@ -34,22 +34,17 @@ func (c *Client) Genres(ctx context.Context) ([]Genre, error) {
 
 // Edit renames an item or edits its tags.
 func (c *Client) Edit(ctx context.Context, ref string, change MediaChange) (Media, error) {
-	var m Media
-	err := c.call(ctx, http.MethodPatch, mediaPath(ref), change, &m)
-	return m, err
+	return send[Media](ctx, c, http.MethodPatch, mediaPath(ref), change)
 }
 
 // EditSeries sets the age rating for the later episodes of a series.
 func (c *Client) EditSeries(ctx context.Context, id string, change SeriesChange) (Series, error) {
-	var s Series
-	err := c.call(ctx, http.MethodPatch, "/series/"+url.PathEscape(id), change, &s)
-	return s, err
+	return send[Series](ctx, c, http.MethodPatch, "/series/"+url.PathEscape(id), change)
 }
 
 // Segments returns the parts of a video that players offer to skip.
 func (c *Client) Segments(ctx context.Context, ref string) ([]MediaSegment, error) {
-	var list MediaSegments
-	err := c.call(ctx, http.MethodGet, mediaPath(ref)+"/segments", nil, &list)
+	list, err := get[MediaSegments](ctx, c, mediaPath(ref)+"/segments")
 	return list.Segments, err
 }
 
@@ -79,16 +74,12 @@ func (c *Client) SetArtistTaste(ctx context.Context, id string, to TasteChange) 
 }
 
 func (c *Client) setTaste(ctx context.Context, path string, to TasteChange) (Taste, error) {
-	var now Taste
-	err := c.call(ctx, http.MethodPut, path+"/taste", to, &now)
-	return now, err
+	return send[Taste](ctx, c, http.MethodPut, path+"/taste", to)
 }
 
 // AddPlay records that the caller played an item. Sending the same play twice counts once.
 func (c *Client) AddPlay(ctx context.Context, ref string, play NewPlay) (Taste, error) {
-	var now Taste
-	err := c.call(ctx, http.MethodPost, mediaPath(ref)+"/plays", play, &now)
-	return now, err
+	return send[Taste](ctx, c, http.MethodPost, mediaPath(ref)+"/plays", play)
 }
 
 // Playlists lists playlists, without their entries.
@@ -104,16 +95,12 @@ func (c *Client) Playlist(ctx context.Context, id string) (Playlist, error) {
 
 // AddPlaylist creates a playlist.
 func (c *Client) AddPlaylist(ctx context.Context, ask NewPlaylist) (Playlist, error) {
-	var p Playlist
-	err := c.call(ctx, http.MethodPost, "/playlists", ask, &p)
-	return p, err
+	return send[Playlist](ctx, c, http.MethodPost, "/playlists", ask)
 }
 
 // ChangePlaylist changes a playlist.
 func (c *Client) ChangePlaylist(ctx context.Context, id string, change PlaylistChange) (Playlist, error) {
-	var p Playlist
-	err := c.call(ctx, http.MethodPatch, "/playlists/"+url.PathEscape(id), change, &p)
-	return p, err
+	return send[Playlist](ctx, c, http.MethodPatch, "/playlists/"+url.PathEscape(id), change)
 }
 
 // RemovePlaylist deletes a playlist, but not its files.

@@ -13,8 +13,7 @@ import (
 // RotateSecret starts rotating the mesh secret. [Client.WaitRotated] waits until that is done. It
 // is for administrators.
 func (c *Client) RotateSecret(ctx context.Context, ask RotateRequest) (SecretStatus, error) {
-	var s SecretStatus
-	return s, c.call(ctx, http.MethodPost, "/cluster/secret/rotate", ask, &s)
+	return send[SecretStatus](ctx, c, http.MethodPost, "/cluster/secret/rotate", ask)
 }
 
 // Secret returns the status of the secret rotation. It is for administrators.

@@ -16,13 +16,11 @@ func (c *Client) Usage(ctx context.Context) (Usage, error) { return get[Usage](c
 
 // FreeTrash permanently deletes a user's trash. It is for administrators.
 func (c *Client) FreeTrash(ctx context.Context, user string) (Emptied, error) {
-	var gone Emptied
-	return gone, c.call(ctx, http.MethodDelete, "/users/"+url.PathEscape(user)+"/trash", nil, &gone)
+	return send[Emptied](ctx, c, http.MethodDelete, "/users/"+url.PathEscape(user)+"/trash", nil)
 }
 
 // ChangeSettings updates settings of the mesh. The keys of change are the JSON names in [Settings];
 // a nil value removes a limit. It is for administrators.
 func (c *Client) ChangeSettings(ctx context.Context, change map[string]any) (MeshSettings, error) {
-	var s MeshSettings
-	return s, c.call(ctx, http.MethodPatch, "/settings", change, &s)
+	return send[MeshSettings](ctx, c, http.MethodPatch, "/settings", change)
 }

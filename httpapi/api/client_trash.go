@@ -10,9 +10,7 @@ import (
 // Delete moves an item to the trash, or deletes it if the trash is turned off. The response says
 // how long it can be restored.
 func (c *Client) Delete(ctx context.Context, ref string) (Deleted, error) {
-	var gone Deleted
-	err := c.call(ctx, http.MethodDelete, mediaPath(ref), nil, &gone)
-	return gone, err
+	return send[Deleted](ctx, c, http.MethodDelete, mediaPath(ref), nil)
 }
 
 // TrashQuery selects a page of the trash. The zero value selects everything.
@@ -36,9 +34,7 @@ func (c *Client) Trash(ctx context.Context, q TrashQuery) (TrashList, error) {
 // Restore moves an item from the trash back to the library, with the same id. If its name is taken,
 // the response has its new name.
 func (c *Client) Restore(ctx context.Context, id string) (Restored, error) {
-	var back Restored
-	err := c.call(ctx, http.MethodPost, "/trash/"+url.PathEscape(id)+"/restore", nil, &back)
-	return back, err
+	return send[Restored](ctx, c, http.MethodPost, "/trash/"+url.PathEscape(id)+"/restore", nil)
 }
 
 // Purge permanently deletes an item in the trash.
@@ -49,7 +45,6 @@ func (c *Client) Purge(ctx context.Context, id string) error {
 // EmptyTrash permanently deletes the items that were in the trash at the given [TrashList].Index,
 // and returns their number.
 func (c *Client) EmptyTrash(ctx context.Context, index uint64) (int, error) {
-	var gone Emptied
-	err := c.call(ctx, http.MethodDelete, "/trash?confirm=true&index="+strconv.FormatUint(index, 10), nil, &gone)
+	gone, err := send[Emptied](ctx, c, http.MethodDelete, "/trash?confirm=true&index="+strconv.FormatUint(index, 10), nil)
 	return gone.Deleted, err
 }

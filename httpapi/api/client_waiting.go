@@ -26,9 +26,8 @@ func (c *Client) WaitingUpload(ctx context.Context, id string) (OfflineUpload, e
 
 // RetryUpload has a waiting upload synced again, with the caller's credential. It does not wait
 // for the result.
-func (c *Client) RetryUpload(ctx context.Context, id string) (now OfflineUpload, err error) {
-	err = c.call(ctx, http.MethodPost, waitingPath(id)+"/retry", nil, &now)
-	return now, err
+func (c *Client) RetryUpload(ctx context.Context, id string) (OfflineUpload, error) {
+	return send[OfflineUpload](ctx, c, http.MethodPost, waitingPath(id)+"/retry", nil)
 }
 
 // DiscardUpload deletes a waiting upload permanently.

@@ -19,9 +19,8 @@ func (c *Client) Pins(ctx context.Context) ([]Pin, error) {
 }
 
 // AddPin makes a zone keep a copy of a folder, an album or a series.
-func (c *Client) AddPin(ctx context.Context, ask NewPin) (made Pin, err error) {
-	err = c.call(ctx, http.MethodPost, "/pins", ask, &made)
-	return made, err
+func (c *Client) AddPin(ctx context.Context, ask NewPin) (Pin, error) {
+	return send[Pin](ctx, c, http.MethodPost, "/pins", ask)
 }
 
 // RemovePin stops keeping a copy. The files stay in the library.

@@ -24,7 +24,6 @@ type NodeChange struct {
 
 // ChangeNode pauses or resumes a node, given by id or name, or sets its hours. It is for
 // administrators.
-func (c *Client) ChangeNode(ctx context.Context, node string, change NodeChange) (now Availability, err error) {
-	err = c.call(ctx, http.MethodPatch, "/nodes/"+url.PathEscape(node), change, &now)
-	return now, err
+func (c *Client) ChangeNode(ctx context.Context, node string, change NodeChange) (Availability, error) {
+	return send[Availability](ctx, c, http.MethodPatch, "/nodes/"+url.PathEscape(node), change)
 }

@@ -50,9 +50,7 @@ type TrackFormat struct {
 // PlanConversion returns what [Client.Convert] would do with one file and one output. It queues nothing.
 func (c *Client) PlanConversion(ctx context.Context, ask ConvertRequest) (ConversionPlan, error) {
 	ask.InputFile = files.ReadableName(ask.InputFile)
-	var planned ConversionPlan
-	err := c.call(ctx, http.MethodPost, "/convert/plan", ask, &planned)
-	return planned, err
+	return send[ConversionPlan](ctx, c, http.MethodPost, "/convert/plan", ask)
 }
 
 // PreviewQuery says which frame a Preview shows.

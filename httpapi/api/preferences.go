@@ -26,7 +26,5 @@ func (c *Client) Preferences(ctx context.Context) (Preferences, error) {
 
 // SetPreferences changes the caller's preferences.
 func (c *Client) SetPreferences(ctx context.Context, to PreferencesChange) (Preferences, error) {
-	var p Preferences
-	err := c.call(ctx, http.MethodPatch, "/preferences", to, &p)
-	return p, err
+	return send[Preferences](ctx, c, http.MethodPatch, "/preferences", to)
 }

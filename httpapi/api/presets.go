@@ -51,9 +51,8 @@ func (c *Client) Presets(ctx context.Context) ([]Preset, error) {
 }
 
 // SavePreset adds or replaces a preset.
-func (c *Client) SavePreset(ctx context.Context, ask NewPreset) (saved Preset, err error) {
-	err = c.call(ctx, http.MethodPost, "/presets", ask, &saved)
-	return saved, err
+func (c *Client) SavePreset(ctx context.Context, ask NewPreset) (Preset, error) {
+	return send[Preset](ctx, c, http.MethodPost, "/presets", ask)
 }
 
 // DeletePreset deletes one of the user's presets, or one for everybody.

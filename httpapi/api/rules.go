@@ -104,21 +104,18 @@ func (c *Client) Rule(ctx context.Context, id string) (Rule, error) {
 }
 
 // PreviewRule returns what a rule would do, without adding it.
-func (c *Client) PreviewRule(ctx context.Context, ask NewRule) (p RulePreview, err error) {
-	err = c.call(ctx, http.MethodPost, "/rule-previews", ask, &p)
-	return p, err
+func (c *Client) PreviewRule(ctx context.Context, ask NewRule) (RulePreview, error) {
+	return send[RulePreview](ctx, c, http.MethodPost, "/rule-previews", ask)
 }
 
 // AddRule adds a rule, which starts at once. If the user has the same rule already, it returns that.
-func (c *Client) AddRule(ctx context.Context, ask NewRule) (r Rule, err error) {
-	err = c.call(ctx, http.MethodPost, "/rules", ask, &r)
-	return r, err
+func (c *Client) AddRule(ctx context.Context, ask NewRule) (Rule, error) {
+	return send[Rule](ctx, c, http.MethodPost, "/rules", ask)
 }
 
 // ChangeRule pauses or resumes a rule, or changes its storage limit.
-func (c *Client) ChangeRule(ctx context.Context, id string, change RuleChange) (r Rule, err error) {
-	err = c.call(ctx, http.MethodPatch, rulePath(id), change, &r)
-	return r, err
+func (c *Client) ChangeRule(ctx context.Context, id string, change RuleChange) (Rule, error) {
+	return send[Rule](ctx, c, http.MethodPatch, rulePath(id), change)
 }
 
 // RetryRule has a rule try its failed and skipped files again.

@@ -74,8 +74,7 @@ func (c *Client) FindAllInputs(ctx context.Context, sizes []int64) ([]KnownInput
 }
 
 func (c *Client) findInputs(ctx context.Context, query string, sizes []int64) ([]KnownInput, error) {
-	var found KnownInputs
-	err := c.call(ctx, http.MethodPost, "/convert/inputs"+query, InputSearch{sizes}, &found)
+	found, err := send[KnownInputs](ctx, c, http.MethodPost, "/convert/inputs"+query, InputSearch{sizes})
 	return found.Files, err
 }
 
@@ -100,7 +99,6 @@ func (c *Client) CheckConversion(ctx context.Context, ask ConvertRequest) error 
 }
 
 // KeepTempFile moves a temporary file into the caller's library.
-func (c *Client) KeepTempFile(ctx context.Context, id string) (kept KeptFile, err error) {
-	err = c.call(ctx, http.MethodPost, TempFilePath(id)+"/keep", nil, &kept)
-	return kept, err
+func (c *Client) KeepTempFile(ctx context.Context, id string) (KeptFile, error) {
+	return send[KeptFile](ctx, c, http.MethodPost, TempFilePath(id)+"/keep", nil)
 }

@@ -93,9 +93,8 @@ func (c *Client) Webhooks(ctx context.Context) ([]Webhook, error) {
 }
 
 // AddWebhook adds a webhook. Only this call returns its secret.
-func (c *Client) AddWebhook(ctx context.Context, ask NewWebhook) (w Webhook, err error) {
-	err = c.call(ctx, http.MethodPost, "/webhooks", ask, &w)
-	return w, err
+func (c *Client) AddWebhook(ctx context.Context, ask NewWebhook) (Webhook, error) {
+	return send[Webhook](ctx, c, http.MethodPost, "/webhooks", ask)
 }
 
 // DeleteWebhook deletes a webhook with its pending deliveries.
@@ -110,13 +109,11 @@ func (c *Client) Deliveries(ctx context.Context, id string) ([]Delivery, error) 
 }
 
 // TestWebhook queues an event of the type webhook.test.
-func (c *Client) TestWebhook(ctx context.Context, id string) (d Delivery, err error) {
-	err = c.call(ctx, http.MethodPost, webhookPath(id)+"/test", nil, &d)
-	return d, err
+func (c *Client) TestWebhook(ctx context.Context, id string) (Delivery, error) {
+	return send[Delivery](ctx, c, http.MethodPost, webhookPath(id)+"/test", nil)
 }
 
 // RepeatDelivery queues a delivery again, with the same message ID.
-func (c *Client) RepeatDelivery(ctx context.Context, id string, number uint64) (d Delivery, err error) {
-	err = c.call(ctx, http.MethodPost, fmt.Sprintf("%s/deliveries/%d/repeat", webhookPath(id), number), nil, &d)
-	return d, err
+func (c *Client) RepeatDelivery(ctx context.Context, id string, number uint64) (Delivery, error) {
+	return send[Delivery](ctx, c, http.MethodPost, fmt.Sprintf("%s/deliveries/%d/repeat", webhookPath(id), number), nil)
 }
