@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 )
 
 const (
@@ -161,8 +162,5 @@ func (c call) invite() error {
 }
 
 func (c call) cancelInvitation() error {
-	if _, err := c.Propose(state.RemoveTicket{ID: state.TicketID(c.Param("id"))}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemoveTicket{ID: state.TicketID(c.Param("id"))})
 }

@@ -232,10 +232,7 @@ func parseMultipart(body, boundary string) (url.Values, error) {
 // logout ends all sessions of the user, on every node and device.
 func (c call) logout() error {
 	c.Cookies.Clear(c.W(), c.R())
-	if _, err := c.Propose(state.EndSessions{User: c.UserID()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.EndSessions{User: c.UserID()})
 }
 
 // changePassword sets a new password and ends all sessions. The caller continues with the token in

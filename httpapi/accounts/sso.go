@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 )
 
 // ProviderName returns the display name of the OpenID Connect provider, or "" if there is none.
@@ -50,10 +51,7 @@ func (c call) connectProvider() error {
 }
 
 func (c call) disconnectProvider() error {
-	if _, err := c.Propose(state.Disconnect{User: c.UserID()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.Disconnect{User: c.UserID()})
 }
 
 // redirectURL returns the redirect URL that is registered with the provider.

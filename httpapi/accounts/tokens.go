@@ -108,10 +108,7 @@ func (c call) removeToken() error {
 	ref, stale := c.Param("id"), c.Refresh()
 	for x := range c.View().TokensOf(c.UserID()) {
 		if string(x.ID) == ref || strings.EqualFold(x.Name, ref) {
-			if _, err := c.Propose(state.RemoveToken{User: c.UserID(), ID: x.ID}); err != nil {
-				return err
-			}
-			return c.SendJSON(api.Done{OK: true})
+			return endpoint.Commit(c, state.RemoveToken{User: c.UserID(), ID: x.ID})
 		}
 	}
 	if stale != nil {

@@ -212,3 +212,11 @@ type Guess struct {
 	Way  string // protocol; clients repeat the same attempt, which counts once per protocol
 	Cure string // advice for a throttled client, other than waiting
 }
+
+// Commit proposes the command of a request, and answers with [api.Done].
+func Commit(c Core, cmd state.Command) error {
+	if _, err := c.Propose(cmd); err != nil {
+		return err
+	}
+	return c.SendJSON(api.Done{OK: true})
+}

@@ -165,10 +165,7 @@ func (c call) cancelBatch() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.CancelBatch{Batch: jobs[0].Batch, Owner: c.UserID(), At: c.Env.Now().UTC()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.CancelBatch{Batch: jobs[0].Batch, Owner: c.UserID(), At: c.Env.Now().UTC()})
 }
 
 func (c call) archivePath() string { return "/batches/" + c.Param("id") + "/archive" }

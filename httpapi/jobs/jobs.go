@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 )
 
 // statuses maps job states to API statuses.
@@ -142,19 +142,12 @@ func (c call) awaitJob() (state.Job, error) {
 	if err != nil || seconds == 0 {
 		return j, err
 	}
-	ctx, cancel := context.WithTimeout(c.R().Context(), time.Duration(seconds)*time.Second)
-	defer cancel()
-	for {
-		view := c.Env.View()
-		if now, ok := view.Job(j.ID); !ok || now.Ended() || ctx.Err() != nil {
-			c.Agreed(view.Index())
-			return c.findJob()
-		}
-		select {
-		case <-view.Changed():
-		case <-ctx.Done():
-		}
-	}
+	view := c.Env.Await(c.R().Context(), time.Duration(seconds)*time.Second, func(v *state.View) bool {
+		now, ok := v.Job(j.ID)
+		return !ok || now.Ended()
+	})
+	c.Agreed(view.Index())
+	return c.findJob()
 }
 
 func (c call) showJob() error {
@@ -175,10 +168,7 @@ func (c call) cancelJob() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.CancelJob{ID: j.ID, Owner: c.UserID(), At: c.Env.Now().UTC()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.CancelJob{ID: j.ID, Owner: c.UserID(), At: c.Env.Now().UTC()})
 }
 
 // retryJob requeues a failed or canceled job of the caller.
@@ -187,15 +177,12 @@ func (c call) retryJob() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.RetryJob{
+	return endpoint.Commit(c, state.RetryJob{
 		ID:    j.ID,
 		Owner: c.UserID(),
 		Album: c.View().SharedAlbumRef(c.UserID(), j.Input.Media),
 		At:    c.Env.Now().UTC(),
-	}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	})
 }
 
 // changeJob changes the priority of the caller's job.
@@ -215,10 +202,7 @@ func (c call) changeJob() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.SetPriority{ID: j.ID, Owner: c.UserID(), Priority: p}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.SetPriority{ID: j.ID, Owner: c.UserID(), Priority: p})
 }
 
 func (c call) queueStats() error {

@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 )
 
 var errNoAutomation = api.StatusProblem(http.StatusNotImplemented, "this server has no presets or rules")
@@ -191,8 +192,5 @@ func (c call) deletePreset() error {
 	if p, ok := c.View().Preset(c.UserID(), name); ok && p.Owner == "" && owner != "" {
 		return state.InvalidField("everybody", "must be set to delete this preset, because it is offered to all users")
 	}
-	if _, err := c.Propose(state.RemovePreset{Owner: owner, Name: name}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemovePreset{Owner: owner, Name: name})
 }

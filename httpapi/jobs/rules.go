@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 	"malla/node/library"
 )
 
@@ -318,8 +319,5 @@ func (c call) retryRule() error {
 }
 
 func (c call) deleteRule() error {
-	if _, err := c.Propose(state.RemoveRule{ID: state.RuleID(c.Param("id")), Owner: c.UserID(), At: c.Env.Now().UTC()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemoveRule{ID: state.RuleID(c.Param("id")), Owner: c.UserID(), At: c.Env.Now().UTC()})
 }

@@ -116,10 +116,7 @@ func (c call) deleteTempFile() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.RemoveTempFiles{Owner: f.Owner, IDs: []state.MediaID{f.ID}}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemoveTempFiles{Owner: f.Owner, IDs: []state.MediaID{f.ID}})
 }
 
 // findInputs lists the caller's own files of the given sizes. Those of other users would reveal what

@@ -111,10 +111,7 @@ func (c call) changePlaylist() error {
 }
 
 func (c call) removePlaylist() error {
-	if _, err := c.Propose(state.RemovePlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemovePlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID()})
 }
 
 func (c call) playlistOf(p *state.Playlist, whole bool) api.Playlist {

@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 )
 
 func (c call) createJoinCode() error {
@@ -96,8 +97,5 @@ func (c call) joinCodeOf(x *state.Ticket) api.JoinCode {
 }
 
 func (c call) revokeJoinCode() error {
-	if _, err := c.Propose(state.RevokeJoinCode{ID: state.TicketID(c.Param("id"))}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RevokeJoinCode{ID: state.TicketID(c.Param("id"))})
 }

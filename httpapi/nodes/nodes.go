@@ -95,10 +95,7 @@ func (c call) drainNode() error {
 			return err
 		}
 	}
-	if _, err := c.Propose(state.DrainNode{ID: state.NodeID(n.ID), At: c.Env.Now().UTC()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.DrainNode{ID: state.NodeID(n.ID), At: c.Env.Now().UTC()})
 }
 
 // undrainNode lets a node store chunks and run tasks again.
@@ -107,10 +104,7 @@ func (c call) undrainNode() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.UndrainNode{ID: state.NodeID(n.ID)}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.UndrainNode{ID: state.NodeID(n.ID)})
 }
 
 // removeNode permanently removes a node: a drained one, or a dead one whose data has been

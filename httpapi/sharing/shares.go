@@ -203,8 +203,5 @@ func (c call) unshare() error {
 	if hashed, ok := auth.ShareIDOf(string(id)); ok {
 		id = hashed
 	}
-	if _, err := c.Propose(state.RemoveShare{ID: id, Owner: c.UserID()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemoveShare{ID: id, Owner: c.UserID()})
 }

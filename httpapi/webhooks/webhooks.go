@@ -94,10 +94,7 @@ func eventsOf(names []string, isAdmin bool) (events []state.EventType, err error
 func (c call) id() state.WebhookID { return state.WebhookID(c.Param("id")) }
 
 func (c call) remove() error {
-	if _, err := c.Propose(state.RemoveWebhook{ID: c.id(), Owner: c.UserID()}); err != nil {
-		return err
-	}
-	return c.SendJSON(api.Done{OK: true})
+	return endpoint.Commit(c, state.RemoveWebhook{ID: c.id(), Owner: c.UserID()})
 }
 
 func deliveryOf(d *state.Delivery) api.Delivery {

@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 	"malla/node/library"
 )
 
@@ -98,10 +99,7 @@ func (c call) removePin() error {
 			if p.ID != c.Param("id") {
 				continue
 			}
-			if _, err := c.Propose(state.RemovePin{ID: p.ID}); err != nil {
-				return err
-			}
-			return c.SendJSON(api.Done{OK: true})
+			return endpoint.Commit(c, state.RemovePin{ID: p.ID})
 		}
 		if fresh {
 			return state.Errorf(state.NotFound, "there is no such pin")
