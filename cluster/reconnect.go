@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -80,10 +81,7 @@ func (g *gossip) reconnect(ctx context.Context) {
 
 // hurry starts the next round of [gossip.reconnect] at once.
 func (g *gossip) hurry() {
-	select {
-	case g.hurried <- struct{}{}:
-	default:
-	}
+	retry.Wake(g.hurried)
 }
 
 // join syncs the full gossip state with the nodes at addrs.

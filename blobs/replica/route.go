@@ -76,7 +76,7 @@ func (l *lane) leave() {
 	l.mu.Lock()
 	l.flying--
 	l.mu.Unlock()
-	signal(l.freed)
+	retry.Wake(l.freed)
 }
 
 // observe adjusts the limit to the time that an answer took from the sender to here. The clocks need

@@ -59,3 +59,11 @@ func Rounds(ctx context.Context, interval time.Duration) iter.Seq[time.Time] {
 		}
 	}
 }
+
+// Wake asks the loop that waits on c for another round. It never blocks: if c is full, a round is due already.
+func Wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

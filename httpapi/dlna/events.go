@@ -72,10 +72,7 @@ func (s *Server) subscribe(w http.ResponseWriter, r *http.Request) {
 		}
 		id = "uuid:" + rand.Text()
 		s.events.all[id] = &subscription{service: of, callback: to}
-		select {
-		case s.events.added <- struct{}{}:
-		default:
-		}
+		retry.Wake(s.events.added)
 	}
 	s.events.all[id].until = now.Add(subscriptionTTL)
 	w.Header()["SID"] = []string{id}

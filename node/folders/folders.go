@@ -140,10 +140,7 @@ func (l *scan) dropDirty() {
 func (f *Folders) scheduleScan(id state.SourceID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	select {
-	case f.nudge[id] <- struct{}{}:
-	default: // a scan is already due, or the folder is not being scanned
-	}
+	retry.Wake(f.nudge[id]) // does nothing if the folder is not being scanned
 }
 
 // inside reports whether path is dir or is below it.

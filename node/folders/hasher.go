@@ -49,13 +49,6 @@ type hashTask struct {
 	err    error
 }
 
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 // queue returns the queue of a folder. The caller holds the lock.
 func (h *hasher) queue(id state.SourceID) *hashQueue {
 	if h.queues[id] == nil {
@@ -85,7 +78,7 @@ func (h *hasher) set(id state.SourceID, all []*hashTask) {
 			q.order, q.waiting[ref] = append(q.order, ref), t
 		}
 	}
-	signal(h.wake)
+	retry.Wake(h.wake)
 }
 
 // remove forgets a folder.
@@ -116,7 +109,7 @@ func (h *hasher) yield() (resume func()) {
 		h.scans += n
 	}
 	add(1)
-	return func() { add(-1); signal(h.wake) }
+	return func() { add(-1); retry.Wake(h.wake) }
 }
 
 // held reports whether files that nobody waits for must wait.
@@ -210,7 +203,7 @@ func (h *hasher) process(ctx context.Context, t *hashTask) {
 		q.order, q.waiting[ref] = slices.Insert(q.order, 0, ref), t
 	default:
 		q.done = append(q.done, t)
-		signal(q.ready)
+		retry.Wake(q.ready)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"malla/blobs/retry"
 )
 
 // A Watcher reports changes in the folders that were added to it, but not in their subfolders.
@@ -97,7 +99,7 @@ func (n *changeTracker) Changed(dir string) {
 	n.mu.Lock()
 	n.dirs[dir] = true
 	n.mu.Unlock()
-	n.wake()
+	retry.Wake(n.changed)
 }
 
 // Lost implements [Events].
@@ -105,14 +107,7 @@ func (n *changeTracker) Lost() {
 	n.mu.Lock()
 	n.lost = true
 	n.mu.Unlock()
-	n.wake()
-}
-
-func (n *changeTracker) wake() {
-	select {
-	case n.changed <- struct{}{}:
-	default:
-	}
+	retry.Wake(n.changed)
 }
 
 // Writing implements [Events].

@@ -26,6 +26,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -220,10 +221,7 @@ func (q *Queue) add(request, sender string, cmd state.Command) (state.Result, er
 	q.id, q.waiting = q.journal.id, append(q.waiting, e)
 	q.drafted = len(q.waiting)
 	q.some.Store(true)
-	select {
-	case q.more <- struct{}{}:
-	default:
-	}
+	retry.Wake(q.more)
 	return q.extend(view, []entry{e}), nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/blobs/upload"
 	"malla/cluster/state"
 )
@@ -106,10 +107,7 @@ func (b *Backlog) add(journal string, w Waiting) {
 func byOrder(x, y *entry) int { return cmp.Compare(x.Order, y.Order) }
 
 func (b *Backlog) nudge() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
+	retry.Wake(b.wake)
 }
 
 // remove takes an entry off the list. media is the file that it became, if any.

@@ -214,10 +214,7 @@ func (h *Host) keep(s *session) {
 // announce notes that the other nodes should ask for [Host.Presences]. h.mu must be held.
 func (h *Host) announce() {
 	h.urgent = true
-	select {
-	case h.wake <- struct{}{}:
-	default:
-	}
+	retry.Wake(h.wake)
 }
 
 // News returns a number that changes when the presences do. It is 0 until a helper has connected, and takes six
