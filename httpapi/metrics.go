@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"strconv"
 	"sync"
 	"time"
@@ -95,9 +96,5 @@ func (s *recentSet) count() float64 {
 
 // drop removes expired keys. The caller holds s.mu.
 func (s *recentSet) drop(now time.Time) {
-	for what, at := range s.last {
-		if now.Sub(at) > s.within {
-			delete(s.last, what)
-		}
-	}
+	maps.DeleteFunc(s.last, func(_ string, at time.Time) bool { return now.Sub(at) > s.within })
 }

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"maps"
 	"os"
 	"sync"
 	"time"
@@ -66,11 +67,7 @@ func (v *verifiedCache) touched(ref blobs.Ref, info os.FileInfo) {
 // shrink drops expired entries, and then arbitrary ones until the cache is less than half full. A
 // dropped entry only costs one more hash.
 func (v *verifiedCache) shrink() {
-	for ref, old := range v.seen {
-		if time.Since(old.at) >= verifiedFor {
-			delete(v.seen, ref)
-		}
-	}
+	maps.DeleteFunc(v.seen, func(_ blobs.Ref, old verifiedFile) bool { return time.Since(old.at) >= verifiedFor })
 	for ref := range v.seen {
 		if len(v.seen) < maxVerified/2 {
 			return

@@ -25,6 +25,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -150,20 +151,20 @@ type Config struct {
 }
 
 func (c *Config) setDefaults() {
-	c.Copies = orDefault(c.Copies, 3)
-	c.Ack = orDefault(c.Ack, AckMajority)
-	c.Grace = orDefault(c.Grace, time.Minute)
-	c.Every = orDefault(c.Every, 10*time.Minute)
-	c.Pause = orDefault(c.Pause, 5*time.Second)
-	c.SurplusAfter = orDefault(c.SurplusAfter, 10*time.Minute)
-	c.CollectAfter = orDefault(c.CollectAfter, 48*time.Hour)
-	c.ShortAfter = orDefault(c.ShortAfter, time.Hour)
-	c.HedgeAfter = orDefault(c.HedgeAfter, 250*time.Millisecond)
-	c.SlowAfter = orDefault(c.SlowAfter, 3*time.Second)
-	c.Stall = orDefault(c.Stall, 10*time.Second)
-	c.RepairRate = orDefault(c.RepairRate, 64<<20)
-	c.ScrubEvery = orDefault(c.ScrubEvery, 30*24*time.Hour)
-	c.ScrubRate = orDefault(c.ScrubRate, 32<<20)
+	c.Copies = cmp.Or(c.Copies, 3)
+	c.Ack = cmp.Or(c.Ack, AckMajority)
+	c.Grace = cmp.Or(c.Grace, time.Minute)
+	c.Every = cmp.Or(c.Every, 10*time.Minute)
+	c.Pause = cmp.Or(c.Pause, 5*time.Second)
+	c.SurplusAfter = cmp.Or(c.SurplusAfter, 10*time.Minute)
+	c.CollectAfter = cmp.Or(c.CollectAfter, 48*time.Hour)
+	c.ShortAfter = cmp.Or(c.ShortAfter, time.Hour)
+	c.HedgeAfter = cmp.Or(c.HedgeAfter, 250*time.Millisecond)
+	c.SlowAfter = cmp.Or(c.SlowAfter, 3*time.Second)
+	c.Stall = cmp.Or(c.Stall, 10*time.Second)
+	c.RepairRate = cmp.Or(c.RepairRate, 64<<20)
+	c.ScrubEvery = cmp.Or(c.ScrubEvery, 30*24*time.Hour)
+	c.ScrubRate = cmp.Or(c.ScrubRate, 32<<20)
 	if c.Referenced == nil {
 		c.Referenced = func(func(blobs.Blob, blobs.Copies) bool) {}
 	}
@@ -188,14 +189,6 @@ func (c *Config) setDefaults() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-}
-
-func orDefault[T comparable](v, def T) T {
-	var zero T
-	if v == zero {
-		return def
-	}
-	return v
 }
 
 // Replica is this node's part of the replicated chunk store.

@@ -292,8 +292,7 @@ func nodeOf(cert *x509.Certificate) (mesh, nodeID string, ok bool) {
 // clockHint adds a hint about clock skew to an error for an expired or not yet valid certificate.
 // Nodes renew theirs early, so skew is the likely cause.
 func clockHint(err error) error {
-	var invalid x509.CertificateInvalidError
-	if errors.As(err, &invalid) && invalid.Reason == x509.Expired {
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 		return fmt.Errorf("the clocks of the two machines are far apart; synchronize both with NTP: %w", err)
 	}
 	return err

@@ -134,8 +134,7 @@ func (c *Client) download(ctx context.Context, path string, dst io.Writer, from 
 		if err == nil {
 			return at, nil
 		}
-		var local *writeError
-		if errors.As(err, &local) {
+		if local, ok := errors.AsType[*writeError](err); ok {
 			return at, local.error
 		}
 		if err := tries.wait(ctx, err); err != nil {

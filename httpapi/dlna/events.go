@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -50,11 +51,7 @@ func (s *Server) subscribe(w http.ResponseWriter, r *http.Request) {
 	now, id := time.Now(), r.Header.Get("SID")
 	s.events.mu.Lock()
 	defer s.events.mu.Unlock()
-	for old, one := range s.events.all {
-		if one.until.Before(now) {
-			delete(s.events.all, old)
-		}
-	}
+	maps.DeleteFunc(s.events.all, func(_ string, one *subscription) bool { return one.until.Before(now) })
 	if id != "" {
 		if s.events.all[id] == nil {
 			http.Error(w, "there is no such subscription", http.StatusPreconditionFailed)

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -80,11 +81,7 @@ func (p *progressCache) fetch(ctx context.Context, tasks []state.Task) {
 	if p.known == nil {
 		p.known = map[state.TaskID]cachedProgress{}
 	}
-	for id, f := range p.known {
-		if now.Sub(f.at) > progressKeep {
-			delete(p.known, id)
-		}
-	}
+	maps.DeleteFunc(p.known, func(_ state.TaskID, f cachedProgress) bool { return now.Sub(f.at) > progressKeep })
 	for _, k := range tasks {
 		value, ok := answers[k.ID]
 		if last := p.known[k.ID]; !ok && last.attempt == k.Attempt {

@@ -137,8 +137,7 @@ func (s *Server) get(ctx context.Context, path string, header http.Header, into 
 func (s *Server) do(req *http.Request, into any) error {
 	res, err := s.Client.Do(req)
 	if err != nil {
-		var failed *url.Error
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*url.Error](err); ok {
 			err = failed.Err
 		}
 		return fmt.Errorf("request to %s: %w", req.URL.Host, err)

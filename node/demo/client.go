@@ -156,11 +156,6 @@ func (d *demo) persist(ctx context.Context, try func() error) error {
 	}
 }
 
-func hasStatus(err error, status int) bool {
-	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Status == status
-}
-
 var errSignedOut = errors.New("the demo's token was revoked, for example by a new password: start the demo again")
 
 // poll copies the nodes' status and the job into the state until ctx ends.
@@ -190,7 +185,7 @@ func (d *demo) poll(ctx context.Context) {
 		}
 		if err == nil {
 			refusals = 0
-		} else if hasStatus(err, http.StatusUnauthorized) {
+		} else if api.StatusOf(err) == http.StatusUnauthorized {
 			refusals++
 		}
 		d.locked(func() { d.signedOut = refusals >= 10 }) // one node may not know a new token yet

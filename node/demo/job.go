@@ -3,7 +3,6 @@ package demo
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"malla/httpapi/api"
@@ -23,7 +22,7 @@ func (d *demo) convert(ctx context.Context) (job api.Job, err error) {
 		asked, err = c.Convert(ctx, api.ConvertRequest{InputFile: d.film.id, OutputFormat: "mp4", Options: options})
 		return err
 	}
-	if err = d.retry(ctx, send); hasStatus(err, http.StatusNotFound) { // the user deleted the film
+	if err = d.retry(ctx, send); api.IsNotFound(err) { // the user deleted the film
 		if err = d.upload(ctx); err == nil {
 			err = d.retry(ctx, send)
 		}
@@ -68,7 +67,7 @@ func (d *demo) deleteOutput(ctx context.Context, job api.Job) error {
 }
 
 func unlessGone(err error) error {
-	if hasStatus(err, http.StatusNotFound) {
+	if api.IsNotFound(err) {
 		return nil
 	}
 	return err

@@ -168,7 +168,7 @@ func (u User) Tree(where string, q Query) (files []PlacedFile, next string, err 
 			dir = u.View().PathOfFolder(x.Thing.Folder)
 			paths[x.Thing.Folder] = dir
 		}
-		if !isWithin(dir, prefix) || l.NoVersions && u.hasMainVersionIn(x.Thing, prefix) {
+		if !state.Under(dir, prefix) || l.NoVersions && u.hasMainVersionIn(x.Thing, prefix) {
 			continue
 		}
 		if l.Limit > 0 && len(files) == l.Limit {
@@ -183,15 +183,10 @@ func (u User) Tree(where string, q Query) (files []PlacedFile, next string, err 
 	return files, "", nil
 }
 
-// isWithin reports whether the folder dir is top or below it.
-func isWithin(dir, top string) bool {
-	return top == "" || dir == top || strings.HasPrefix(dir, top+"/")
-}
-
 // hasMainVersionIn reports whether m is another version of a file below the folder top. A later part of a film is not.
 func (u User) hasMainVersionIn(m *state.Media, top string) bool {
 	main := u.View().Item(u.ListedAs(m))
-	if main == nil || main.ID == m.ID || main.Owner != m.Owner || !isWithin(u.View().PathOfFolder(main.Folder), top) {
+	if main == nil || main.ID == m.ID || main.Owner != m.Owner || !state.Under(u.View().PathOfFolder(main.Folder), top) {
 		return false
 	}
 	return !slices.ContainsFunc(u.Parts(main), func(part *state.Media) bool { return part.ID == m.ID })

@@ -423,8 +423,7 @@ func (s *Streams) keep(item state.Media, name string, data []byte) {
 
 // failed logs why a part could not be made and returns the error for the client.
 func (s *Streams) failed(ctx context.Context, log *slog.Logger, err error) error {
-	var refused *state.Error
-	if errors.As(err, &refused) {
+	if _, ok := errors.AsType[*state.Error](err); ok {
 		log.DebugContext(ctx, "stream part refused", "err", err)
 		return err
 	}

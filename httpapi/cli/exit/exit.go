@@ -88,8 +88,7 @@ func connectionError(err *url.Error) string {
 	if u, parse := url.Parse(err.URL); parse == nil && u.Host != "" {
 		server = u.Scheme + "://" + u.Host
 	}
-	var op *net.OpError
-	if errors.As(err, &op) {
+	if op, ok := errors.AsType[*net.OpError](err); ok {
 		reason = op.Err // do not repeat the address
 	}
 	return fmt.Sprintf("no answer from %s: %v", server, reason)

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -69,10 +70,6 @@ func (c *cpuBudgets) spend(k *state.Task, took time.Duration, now time.Time) {
 	if c.used == nil {
 		c.used = map[state.UserID]cpuUsage{}
 	}
-	for owner, u := range c.used {
-		if u.left(now) == 0 {
-			delete(c.used, owner)
-		}
-	}
+	maps.DeleteFunc(c.used, func(_ state.UserID, u cpuUsage) bool { return u.left(now) == 0 })
 	c.used[k.Owner] = cpuUsage{min(cpuBudget, c.used[k.Owner].left(now)+took), now}
 }

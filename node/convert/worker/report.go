@@ -115,8 +115,7 @@ func (w *Worker) convertWhole(ctx context.Context, t *taskRun, why error) {
 		class, stage = t.asked.CostClass(), 0
 	}
 	reason, log := reasonLost, ""
-	var told *ffmpeg.Error
-	if errors.As(why, &told) {
+	if told, ok := errors.AsType[*ffmpeg.Error](why); ok {
 		reason, log = told.Msg, told.Log
 	}
 	err := w.report(ctx, state.ConvertWhole{Task: t.task.ID, Attempt: t.number, Reason: reason, Log: log, At: w.cfg.Now().UTC(),
@@ -195,8 +194,7 @@ func (w *Worker) report(ctx context.Context, cmd state.Command) error {
 
 // logText returns the text of an error for the log, including FFmpeg's output.
 func logText(err error) string {
-	var told *ffmpeg.Error
-	if errors.As(err, &told) && told.Log != "" {
+	if told, ok := errors.AsType[*ffmpeg.Error](err); ok && told.Log != "" {
 		return err.Error() + ": " + told.Log
 	}
 	return err.Error()

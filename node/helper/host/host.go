@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -151,11 +152,7 @@ func (h *Host) watch(ctx context.Context) {
 func (h *Host) review(ctx context.Context, view *state.View) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for id, p := range h.gone {
-		if h.cfg.Now().Sub(p.Since) > goneFor {
-			delete(h.gone, id)
-		}
-	}
+	maps.DeleteFunc(h.gone, func(_ state.NodeID, p Presence) bool { return h.cfg.Now().Sub(p.Since) > goneFor })
 	if len(h.sessions) == 0 {
 		return len(h.gone) > 0
 	}

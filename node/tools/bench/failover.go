@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"malla/blobs/retry"
-	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -81,8 +81,7 @@ func (u *user) share(ctx context.Context, node string) error {
 	at := u.At(node)
 	for {
 		_, err := at.Share(ctx, "jingle.wav", 1)
-		var p *httpapi.Problem
-		if !errors.As(err, &p) || p.Status != http.StatusServiceUnavailable {
+		if api.StatusOf(err) != http.StatusServiceUnavailable {
 			return err
 		}
 		if !retry.Sleep(ctx, time.Millisecond) {

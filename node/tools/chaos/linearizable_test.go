@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
@@ -93,7 +94,7 @@ func (s *stage) deposed(ctx context.Context, t *testing.T, m *mesh.Mesh) {
 	m.Continue(old)
 
 	_, err = before.reader(s.token).Job(ctx, asked.JobID)
-	if status(err) != http.StatusServiceUnavailable || !strings.Contains(err.Error(), "strong") {
+	if api.StatusOf(err) != http.StatusServiceUnavailable || !strings.Contains(err.Error(), "strong") {
 		t.Errorf("a strong read at a leader that was replaced: %v", err)
 	}
 	if _, err := s.history.judge(t.TempDir()); err != nil {

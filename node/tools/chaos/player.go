@@ -15,6 +15,7 @@ import (
 
 	"malla/blobs/retry"
 	"malla/httpapi"
+	"malla/httpapi/api"
 )
 
 const (
@@ -228,15 +229,6 @@ func fateOf(err error) fate {
 	return unknown
 }
 
-// status is that of a refusal, and whether it is one.
-func status(err error) int {
-	var problem *httpapi.Problem
-	if errors.As(err, &problem) {
-		return problem.Status
-	}
-	return 0
-}
-
 const secret = "correct horse"
 
 func (p *player) actOnPerson(ctx context.Context, n int) {
@@ -254,7 +246,7 @@ func (p *player) actOnPerson(ctx context.Context, n int) {
 	case t.text == "" || n < 6:
 		p.try(ctx, thing, ask{verb: "log in"}, false, func(ctx context.Context) (told, error) {
 			got, err := p.reader("").Login(ctx, name, secret)
-			if status(err) == http.StatusBadRequest {
+			if api.StatusOf(err) == http.StatusBadRequest {
 				return told{fate: refused}, nil
 			}
 			if err != nil {
@@ -277,7 +269,7 @@ func (p *player) actOnPerson(ctx context.Context, n int) {
 func (p *player) show(ctx context.Context, thing string, t token) {
 	p.try(ctx, thing, ask{verb: "show", session: t.session}, false, func(ctx context.Context) (told, error) {
 		_, err := p.reader(t.text).Me(ctx)
-		if status(err) == http.StatusUnauthorized {
+		if api.StatusOf(err) == http.StatusUnauthorized {
 			return told{}, nil
 		}
 		return told{holds: err == nil}, err
@@ -345,7 +337,7 @@ func (p *player) cancel(ctx context.Context, thing, id string) {
 func (p *player) readJob(ctx context.Context, thing, id string) {
 	p.try(ctx, thing, ask{verb: "read job"}, false, func(ctx context.Context) (told, error) {
 		job, err := p.reader(p.token).Job(ctx, id)
-		if status(err) == http.StatusNotFound {
+		if api.StatusOf(err) == http.StatusNotFound {
 			return told{priority: "no such job"}, nil // which fits no state: it was there before
 		}
 		return told{holds: job.Canceled, priority: job.Priority}, err
@@ -392,7 +384,7 @@ func (p *player) removeShare(ctx context.Context) {
 	}
 	p.try(ctx, "share "+id, ask{verb: "remove share"}, true, func(ctx context.Context) (told, error) {
 		err := p.mine.Unshare(ctx, id)
-		if status(err) == http.StatusNotFound {
+		if api.StatusOf(err) == http.StatusNotFound {
 			return told{fate: refused}, nil // by the log: nothing is looked up before
 		}
 		return told{}, err

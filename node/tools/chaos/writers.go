@@ -20,6 +20,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/retry"
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/tools/sender"
 	"malla/node/tools/testmedia"
 )
@@ -209,8 +210,7 @@ func (l *load) restore(ctx context.Context, r *rand.Rand, _ int) {
 
 // unless returns the error, or nil if it is a refusal with that status.
 func unless(err error, status int) error {
-	var p *httpapi.Problem
-	if errors.As(err, &p) && p.Status == status {
+	if api.StatusOf(err) == status {
 		return nil
 	}
 	return err
