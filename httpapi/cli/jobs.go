@@ -271,20 +271,25 @@ func (r Remote) eachJob(env *Env, ids []string, done string, do func(*api.Client
 	if err != nil {
 		return err
 	}
-	worked := []string{}
+	return r.each(env, ids, done, func(id string) error { return do(s.Client, env.ctx, id) })
+}
+
+// each calls do for each name, continuing after errors, and prints those for which it succeeded after the word done.
+func (r Remote) each(env *Env, names []string, done string, do func(string) error) error {
+	succeeded := []string{}
 	var errs []error
-	for _, id := range ids {
-		if err := do(s.Client, env.ctx, id); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(id), err))
+	for _, name := range names {
+		if err := do(name); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", sanitize(name), err))
 			continue
 		}
-		worked = append(worked, id)
+		succeeded = append(succeeded, name)
 		if !r.JSON {
-			fmt.Fprintf(env.Stdout, "%s %s\n", done, sanitize(id))
+			fmt.Fprintf(env.Stdout, "%s %s\n", done, sanitize(name))
 		}
 	}
 	if r.JSON {
-		errs = append(errs, env.printJSON(map[string][]string{done: worked}))
+		errs = append(errs, env.printJSON(map[string][]string{done: succeeded}))
 	}
 	return errors.Join(errs...)
 }

@@ -111,10 +111,7 @@ working. malla trash restore brings them back until they expire. A mesh without 
 // Run deletes the items, continuing after errors.
 func (c RmCmd) Run(env *Env, s *session) error {
 	if !c.Yes {
-		what := sanitize(c.Names[0])
-		if len(c.Names) > 1 {
-			what = fmt.Sprintf("%d files", len(c.Names))
-		}
+		what := nameOrCount(c.Names)
 		if yes, err := confirmDelete(env, false, "Delete "+what+"?"); err != nil || !yes {
 			return err
 		}

@@ -23,3 +23,11 @@ func fileCount(n int) string                   { return console.Files(n) }
 func size(bytes int64) string                  { return console.Size(bytes) }
 func formatDuration(seconds float64) string    { return console.Duration(seconds) }
 func table(w io.Writer, rows [][]string) error { return console.Table(w, rows) }
+
+// nameOrCount returns the name of a single file, or else the number of files.
+func nameOrCount(names []string) string {
+	if len(names) > 1 {
+		return fileCount(len(names))
+	}
+	return sanitize(names[0])
+}

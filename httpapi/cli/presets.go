@@ -1,9 +1,6 @@
 package cli
 
 import (
-	"errors"
-	"fmt"
-
 	"github.com/alecthomas/kong"
 
 	"malla/httpapi/api"
@@ -99,22 +96,5 @@ type PresetsRmCmd struct {
 
 // Run deletes the presets, continuing after errors.
 func (c PresetsRmCmd) Run(env *Env, s *session) error {
-	return c.deleteEach(env, c.Names, func(name string) error { return s.DeletePreset(env.ctx, name, c.Everybody) })
-}
-
-// deleteEach calls remove for each name, continuing after errors, and prints those for which it succeeded.
-func (r Remote) deleteEach(env *Env, names []string, remove func(string) error) error {
-	deleted := []string{}
-	var errs []error
-	for _, name := range names {
-		if err := remove(name); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(name), err))
-		} else if deleted = append(deleted, name); !r.JSON {
-			fmt.Fprintln(env.Stdout, "deleted", sanitize(name))
-		}
-	}
-	if r.JSON {
-		errs = append(errs, env.printJSON(map[string][]string{"deleted": deleted}))
-	}
-	return errors.Join(errs...)
+	return c.each(env, c.Names, "deleted", func(name string) error { return s.DeletePreset(env.ctx, name, c.Everybody) })
 }

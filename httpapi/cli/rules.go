@@ -293,7 +293,7 @@ type RulesRmCmd struct {
 
 // Run deletes the rules, continuing after errors.
 func (c RulesRmCmd) Run(env *Env, s *session) error {
-	return c.deleteEach(env, c.Rules, func(prefix string) error {
+	return c.each(env, c.Rules, "deleted", func(prefix string) error {
 		id, err := s.ruleID(env, prefix)
 		if err != nil {
 			return err

@@ -179,10 +179,7 @@ func (c TrashRmCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
-	what := sanitize(c.Names[0])
-	if len(c.Names) > 1 {
-		what = fileCount(len(c.Names))
-	}
+	what := nameOrCount(c.Names)
 	if yes, err := confirmDelete(env, c.Yes, "Delete "+what+" permanently?"); err != nil || !yes {
 		return err
 	}

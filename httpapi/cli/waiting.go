@@ -196,10 +196,7 @@ type WaitingDiscardCmd struct {
 
 // Run deletes the uploads, continuing after errors.
 func (c WaitingDiscardCmd) Run(env *Env, s *session) error {
-	what := sanitize(c.Names[0])
-	if len(c.Names) > 1 {
-		what = fileCount(len(c.Names))
-	}
+	what := nameOrCount(c.Names)
 	if yes, err := confirmDelete(env, c.Yes, "Delete the mesh's only copy of "+what+" permanently?"); err != nil || !yes {
 		return err
 	}

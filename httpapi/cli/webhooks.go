@@ -144,7 +144,7 @@ type WebhooksRmCmd struct {
 
 // Run deletes the webhooks, continuing after errors.
 func (c WebhooksRmCmd) Run(env *Env, s *session) error {
-	return c.deleteEach(env, c.Webhooks, func(prefix string) error {
+	return c.each(env, c.Webhooks, "deleted", func(prefix string) error {
 		id, err := s.webhookID(env, prefix)
 		if err != nil {
 			return err
