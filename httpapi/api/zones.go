@@ -1,6 +1,11 @@
 package api
 
-import "time"
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"time"
+)
 
 // WaitingHeader is the number of the caller's changes that this node has saved, but not yet sent to
 // the others. It is set on responses to changes, unless it is 0.
@@ -62,4 +67,26 @@ type NewPin struct {
 	Album  string  `json:"album,omitempty"`  // id
 	Series string  `json:"series,omitempty"` // id
 	Zone   string  `json:"zone,omitempty"`   // default: that of the node that answers
+}
+
+// Zones lists the zones, with what each of them stores.
+func (c *Client) Zones(ctx context.Context) ([]Zone, error) {
+	list, err := get[ZoneList](ctx, c, "/zones")
+	return list.Zones, err
+}
+
+// Pins lists the folders, albums and series of which a zone keeps a copy.
+func (c *Client) Pins(ctx context.Context) ([]Pin, error) {
+	list, err := get[PinList](ctx, c, "/pins")
+	return list.Pins, err
+}
+
+// AddPin makes a zone keep a copy of a folder, an album or a series.
+func (c *Client) AddPin(ctx context.Context, ask NewPin) (Pin, error) {
+	return send[Pin](ctx, c, http.MethodPost, "/pins", ask)
+}
+
+// RemovePin stops keeping a copy. The files stay in the library.
+func (c *Client) RemovePin(ctx context.Context, id string) error {
+	return c.call(ctx, http.MethodDelete, "/pins/"+url.PathEscape(id), nil, nil)
 }
