@@ -250,21 +250,12 @@ func TestContractHoleIsNoticedAndFilled(t *testing.T) {
 	})
 }
 
-func TestContractFailureWithSpansIsTriedWithAllBytes(t *testing.T) {
-	starved := errors.New("frames are missing")
-	use := func(f *File) error {
-		if !f.Complete() {
-			return starved
-		}
-		return nil
-	}
+func TestContractFailureWithoutAHoleCopiesNoMore(t *testing.T) {
+	damaged := errors.New("the film is damaged")
 	eachKind(t, func(t *testing.T, r *rig) {
-		if err := r.With(t.Context(), r.scratch, Want{Spans: ends, Files: 32}, use); err != nil {
-			t.Errorf("got %v, want a second try", err)
-		}
-		err := r.With(t.Context(), r.scratch, Want{Spans: ends, MaxCopy: 1 << 20}, use)
-		if (err == starved) != (r.path == "") {
-			t.Errorf("with a limit: got %v, want the first error unless the file is served", err)
+		err := r.With(t.Context(), r.scratch, Want{Spans: ends}, func(*File) error { return damaged })
+		if err != damaged || r.read > 1<<20 {
+			t.Errorf("got %v after copying %d bytes, want %v after only the spans", err, r.read, damaged)
 		}
 	})
 }
@@ -282,7 +273,13 @@ func TestContractChangedFileIsNoticed(t *testing.T) {
 		}, nil, ErrChanged},
 		"removed before it was read": {os.Remove, failed, ErrChanged},
 		"removed after it was read":  {os.Remove, nil, nil},
-		"linked":                     {func(path string) error { return os.Link(path, path+".link") }, nil, nil},
+		"given other permissions":    {func(path string) error { return os.Chmod(path, 0o640) }, nil, nil},
+		"replaced with the same size and time": {func(path string) error {
+			was, err := os.Stat(path)
+			err = errors.Join(err, os.WriteFile(path+".new", nil, 0o600), os.Truncate(path+".new", filmSize))
+			return errors.Join(err, os.Chtimes(path+".new", time.Time{}, was.ModTime()), os.Rename(path+".new", path))
+		}, nil, ErrChanged},
+		"linked": {func(path string) error { return os.Link(path, path+".link") }, nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			eachKind(t, func(t *testing.T, r *rig) {

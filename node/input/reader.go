@@ -41,13 +41,18 @@ func (s Source) Reader(ctx context.Context, path string) *Reader {
 	if err == nil {
 		r.was, err = file.Stat()
 	}
-	if err != nil { // its copies may be readable
+	if err != nil || !s.isServedAt(target) { // it has changed just now; its copies may be readable
 		file.Close()
 		os.Remove(path)
 		return r
 	}
 	r.served, r.target = file, target
 	return r
+}
+
+func (s Source) isServedAt(path string) bool {
+	at, ok := s.servedPath()
+	return ok && at == path
 }
 
 // Served reports whether a file of this machine is read where it is.
@@ -95,23 +100,28 @@ func (r *Reader) CheckUnchanged(err error) error {
 	if r.served == nil {
 		return err
 	}
-	now, unknown := r.served.Stat()
-	written := unknown != nil || now.Size() != r.was.Size() || !now.ModTime().Equal(r.was.ModTime())
-	if written {
+	opened, unknown := r.served.Stat()
+	if unknown != nil || !r.isAsItWas(opened) {
 		return ErrChanged
 	}
 
 	// Programs open the file by its name, so they may have got another one.
-	path, intact := r.source.servedPath()
-	named, gone := os.Stat(r.target)
-	same := path == r.target || (gone == nil && os.SameFile(named, now)) // the path may be that of a twin
-	if intact && same {
-		return err
-	}
-	if err == nil && errors.Is(gone, os.ErrNotExist) { // only moved or removed, after they had opened it
+	named, unknown := os.Stat(r.target)
+	if err == nil && errors.Is(unknown, os.ErrNotExist) { // only moved or removed, after they had opened it
 		return nil
 	}
-	return ErrChanged
+	if unknown != nil || !r.isAsItWas(named) {
+		return ErrChanged
+	}
+	if !os.SameFile(named, opened) && !r.source.isServedAt(r.target) { // some shares have no stable file numbers
+		return ErrChanged
+	}
+	return err
+}
+
+// isAsItWas ignores the change time, which new permissions or links move too.
+func (r *Reader) isAsItWas(now os.FileInfo) bool {
+	return now.Size() == r.was.Size() && now.ModTime().Equal(r.was.ModTime())
 }
 
 // Close removes the link, if there is one.

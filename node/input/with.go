@@ -18,7 +18,7 @@ import (
 const maxRefills = 2
 
 // With calls use with a file in a folder of its own below scratch, and checks that file. If use reads a hole, it is
-// called again with more bytes. If it still fails, it gets all of them. If a served file changes, it gets a copy.
+// called again with more bytes, and at last with all. If a served file changes, it gets a copy.
 func (s Source) With(ctx context.Context, scratch string, want Want, use func(*File) error) error {
 	whole := want
 	whole.Spans = All()
@@ -34,22 +34,16 @@ func (s Source) With(ctx context.Context, scratch string, want Want, use func(*F
 		want.Spans = slices.Concat(want.Spans, last.missed)
 		last = s.try(ctx, scratch, want, use)
 	}
-	if last.err == nil || !last.partial || ctx.Err() != nil {
-		return last.err
+	if errors.Is(last.err, ErrHole) {
+		last = s.try(ctx, scratch, whole, use)
 	}
-
-	err := s.try(ctx, scratch, whole, use).err
-	if errors.Is(err, ErrTooMuchToCopy) && !errors.Is(last.err, ErrHole) {
-		return last.err // nothing shows that bytes were missing
-	}
-	return err
+	return last.err
 }
 
 // An outcome is how one use of a file has ended.
 type outcome struct {
-	err     error
-	partial bool         // the file had holes
-	missed  []media.Span // see [File.Missed]
+	err    error
+	missed []media.Span // see [File.Missed]
 }
 
 func (s Source) try(ctx context.Context, scratch string, want Want, use func(*File) error) outcome {
@@ -65,7 +59,7 @@ func (s Source) try(ctx context.Context, scratch string, want Want, use func(*Fi
 	}
 	defer f.Close()
 
-	last := outcome{err: f.Check(use(f)), partial: !f.Complete()}
+	last := outcome{err: f.Check(use(f))}
 	if errors.Is(last.err, ErrHole) {
 		last.missed = f.Missed()
 	}

@@ -74,7 +74,7 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 			}
 		}
 	}
-	return input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, wantOf(spans, ffmpeg.MaxInputFiles), func(in *input.File) error {
+	return reading{p.blob, spans, ffmpeg.MaxInputFiles}.with(ctx, m.Blobs, m.Scratch, func(in *input.File) error {
 		if run.packets = nil; run.next >= end {
 			return nil
 		}

@@ -73,7 +73,7 @@ func captionsOf(s media.Stream) string {
 
 // captions extracts all text subtitles.
 func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]subtitles.Cue, err error) {
-	err = input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, wantOf(nil, ffmpeg.MaxInputFiles), func(in *input.File) error {
+	err = reading{blob: p.blob, files: ffmpeg.MaxInputFiles}.with(ctx, m.Blobs, m.Scratch, func(in *input.File) error {
 		cues, err = m.FFmpeg.Captions(ctx, in.InputFile(p.info))
 		return err
 	})
@@ -91,15 +91,14 @@ func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cu
 		begin = p.begins()
 	}
 	var outline media.Outline
-	source := input.Stored(m.Blobs, blob)
-	err = source.Read(ctx, m.Scratch, func(f io.ReaderAt) error {
+	err = input.Stored(m.Blobs, blob).Read(ctx, m.Scratch, func(f io.ReaderAt) error {
 		outline, err = mediafile.OutlineOf(f, blob.Size)
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}
-	err = source.With(ctx, m.Scratch, wantOf(outline.Spans, 1), func(in *input.File) error {
+	err = reading{blob: blob, spans: outline.Spans}.with(ctx, m.Blobs, m.Scratch, func(in *input.File) error {
 		cues, err = m.FFmpeg.Chapters(ctx, in.Paths[0], info, begin)
 		return err
 	})

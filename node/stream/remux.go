@@ -74,7 +74,7 @@ func (m *remuxMaker) make(ctx context.Context, item state.Media, name string, ke
 	}
 	defer os.RemoveAll(dir)
 	out := filepath.Join(dir, "out")
-	err = input.Stored(m.Blobs, item.Content.Blob).With(ctx, dir, wantOf(nil, 1), func(in *input.File) error {
+	err = reading{blob: item.Content.Blob}.with(ctx, m.Blobs, dir, func(in *input.File) error {
 		_, err := m.FFmpeg.Remux(ctx, ffmpeg.Params{Input: in.Paths[0], Output: out, Info: m.Recall(item.Content), Urgency: ffmpeg.Watched})
 		return err
 	})

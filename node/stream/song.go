@@ -235,7 +235,7 @@ func (m *songMaker) make(ctx context.Context, item state.Media, name string, kee
 		blob, info = joined.blob, joined.info
 		sound, _ = info.Audio()
 	}
-	return input.Stored(m.Blobs, blob).With(ctx, m.Scratch, wantOf(nil, ffmpeg.MaxInputFiles), func(in *input.File) error {
+	return reading{blob: blob, files: ffmpeg.MaxInputFiles}.with(ctx, m.Blobs, m.Scratch, func(in *input.File) error {
 		var clip []byte
 		of, next := of, from // it starts again if the file changes
 		wanted := transcode.Frames{Format: format, Track: sound.Index, Rate: rate, From: from, To: to, Begin: info.StartTime()}

@@ -89,8 +89,8 @@ func (m *videoMaker) keepInit(made track, p *plan, q quality, keep func(string, 
 // run encodes the frames of s. Undecodable frames may be missing from the result, as at the start
 // of a recording that began in the middle of a broadcast.
 func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v transcode.View) (made track, err error) {
-	want := wantOf(p.index.Needs(v.Around(p.index, p.info, s)), ffmpeg.MaxFiles)
-	err = input.Stored(m.Blobs, p.blob).With(ctx, m.Scratch, want, func(in *input.File) error {
+	film := reading{p.blob, p.index.Needs(v.Around(p.index, p.info, s)), ffmpeg.MaxFiles}
+	err = film.with(ctx, m.Blobs, m.Scratch, func(in *input.File) error {
 		run := in.Params()
 		run.Output, run.Info, run.Threads, run.Urgency = filepath.Join(in.Dir(), "out"), p.info, m.Threads, ffmpeg.Watched
 		if _, err := m.FFmpeg.Clip(ctx, run, p.index, s, v); err != nil {
