@@ -19,7 +19,7 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node/input":            {"node/input/sparse", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
+	"node/input":            {"node/input/sparse", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "blobs/inplace", "cluster/state"},
 	"node/probe":            {"node/input", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names

@@ -260,6 +260,19 @@ func TestContractFailureWithoutAHoleCopiesNoMore(t *testing.T) {
 	})
 }
 
+// moveAwayAndBack does so until the coarse clock of the file system shows it.
+func moveAwayAndBack(path string) error {
+	was, err := os.Stat(path)
+	for range 100_000 {
+		err = errors.Join(err, os.Rename(path, path+".old"), os.Rename(path+".old", path))
+		now, unknown := os.Stat(path)
+		if err != nil || unknown != nil || !inplace.StampOf(now).Same(inplace.StampOf(was)) {
+			return errors.Join(err, unknown)
+		}
+	}
+	return errors.New("renames do not move the change time")
+}
+
 func TestContractChangedFileIsNoticed(t *testing.T) {
 	failed := errors.New("no such file")
 	for name, row := range map[string]struct {
@@ -272,7 +285,8 @@ func TestContractChangedFileIsNoticed(t *testing.T) {
 			return errors.Join(os.WriteFile(path+".new", []byte("other"), 0o600), os.Rename(path+".new", path))
 		}, nil, ErrChanged},
 		"removed before it was read": {os.Remove, failed, ErrChanged},
-		"removed after it was read":  {os.Remove, nil, nil},
+		"removed after it was read":  {os.Remove, nil, ErrChanged}, // what was read may have had its name for a while
+		"moved away and back":        {moveAwayAndBack, nil, ErrChanged},
 		"given other permissions":    {func(path string) error { return os.Chmod(path, 0o640) }, nil, nil},
 		"replaced with the same size and time": {func(path string) error {
 			was, err := os.Stat(path)

@@ -2,17 +2,17 @@ package input
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 
 	"malla/blobs"
+	"malla/blobs/inplace"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
-// ErrChanged means that another program has written, replaced or removed a file of this machine.
+// ErrChanged means that another program has written, replaced, moved or removed a file of this machine.
 var ErrChanged = fmt.Errorf("%w: the file changed while it was read", blobs.ErrNotFound)
 
 // A Reader reads the true bytes of a source, and makes no copy. It is not safe for concurrent use.
@@ -100,17 +100,13 @@ func (r *Reader) CheckUnchanged(err error) error {
 	if r.served == nil {
 		return err
 	}
+	// Programs open the file by its name, so they may have got another one.
 	opened, unknown := r.served.Stat()
-	if unknown != nil || !r.isAsItWas(opened) {
+	named, gone := os.Stat(r.target)
+	if unknown != nil || gone != nil {
 		return ErrChanged
 	}
-
-	// Programs open the file by its name, so they may have got another one.
-	named, unknown := os.Stat(r.target)
-	if err == nil && errors.Is(unknown, os.ErrNotExist) { // only moved or removed, after they had opened it
-		return nil
-	}
-	if unknown != nil || !r.isAsItWas(named) {
+	if !r.isAsItWas(opened) || !r.isAsItWas(named) {
 		return ErrChanged
 	}
 	if !os.SameFile(named, opened) && !r.source.isServedAt(r.target) { // some shares have no stable file numbers
@@ -119,9 +115,14 @@ func (r *Reader) CheckUnchanged(err error) error {
 	return err
 }
 
-// isAsItWas ignores the change time, which new permissions or links move too.
-func (r *Reader) isAsItWas(now os.FileInfo) bool {
-	return now.Size() == r.was.Size() && now.ModTime().Equal(r.was.ModTime())
+// isAsItWas compares the change time too, which shows that a file was moved away and back.
+func (r *Reader) isAsItWas(info os.FileInfo) bool {
+	was, now := inplace.StampOf(r.was), inplace.StampOf(info)
+	if now.Size != was.Size || !now.Written.Equal(was.Written) {
+		return false
+	}
+	explained := now.Links != was.Links || info.Mode() != r.was.Mode()
+	return explained || now.Changed.Equal(was.Changed)
 }
 
 // Close removes the link, if there is one.
