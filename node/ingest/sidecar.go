@@ -26,7 +26,8 @@ var sidecarTypes = map[string]string{
 func (l *Importer) describeSidecar(ctx context.Context, one state.Arrival) (state.Content, error) {
 	ending := strings.ToLower(path.Ext(one.Name))
 	content := state.Content{Blob: one.Blob, Type: cmp.Or(sidecarTypes[ending], "application/octet-stream"), Kind: state.Sidecar}
-	if classify.IsAudio(one.Name) && one.Blob.Size > 0 && l.cfg.Probe.CanProbe() == nil && l.cfg.State.View().Level() >= state.ArrivalLevel {
+	isTrack := classify.IsAudio(one.Name) && one.Blob.Size > 0
+	if isTrack && l.cfg.Probe.CanProbe() == nil && l.cfg.State.View().Level() >= state.ArrivalLevel {
 		return l.probeAudioTrack(ctx, content)
 	}
 	if ending != ".nfo" || one.Blob.Size > sidecar.MaxNFO {

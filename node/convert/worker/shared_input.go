@@ -158,7 +158,9 @@ func encodesPart(k *state.Task) bool {
 
 // serves reports whether the files are worth keeping for a task. The lock of [sharedInputs] must be held.
 func (in *sharedInput) serves(k *state.Task) bool {
-	return in.keep && encodesPart(k) || k.Kind == state.AudioPiece || k.Kind == state.Audio && in.growing.Load().complete()
+	readsWhole := in.keep && encodesPart(k)
+	readsExtract := k.Kind == state.AudioPiece || (k.Kind == state.Audio && in.growing.Load().complete())
+	return readsWhole || readsExtract
 }
 
 func hasUnfinished(view *state.View, job state.JobID, wanted func(*state.Task) bool) bool {
