@@ -234,6 +234,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"KeepTempFile":      decodeAs[KeepTempFile],
 	"CancelBatch":       decodeAs[CancelBatch],
 	"ChooseCRF":         decodeAs[ChooseCRF],
+	"KeepOriginal":      decodeAs[KeepOriginal],
 	"RedoParts":         decodeAs[RedoParts],
 	"RefitSegments":     decodeAs[RefitSegments],
 	"RemoveTempFiles":   decodeAs[RemoveTempFiles],

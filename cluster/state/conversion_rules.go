@@ -36,6 +36,7 @@ type ConversionRule struct {
 	MaxBytes int64      `json:"max_bytes,omitempty"` // of all its versions; 0: no limit
 	Replace  bool       `json:"replace,omitempty"`
 	MinSSIM  float64    `json:"min_ssim,omitempty"` // that a video needs to replace its original
+	Visual   bool       `json:"visual,omitempty"`   // it needs the visual score instead; since [PreserveLevel]
 
 	AllowsHelpers bool `json:"allows_helpers,omitempty"` // to convert for it although it replaces; since [FilmLevel]
 
@@ -75,6 +76,9 @@ type AddRule struct {
 }
 
 func (c AddRule) level() int {
+	if c.Rule.Visual {
+		return PreserveLevel
+	}
 	if c.Rule.AllowsHelpers {
 		return FilmLevel
 	}
@@ -94,7 +98,7 @@ func (c AddRule) apply(t *tx) (string, error) {
 		return "", Errorf(Invalid, "a rule needs a new id and a preset")
 	}
 	others := slices.DeleteFunc(slices.Collect(t.view().RulesOf(r.Owner)), func(other *ConversionRule) bool { return other.Removed })
-	if i := slices.IndexFunc(others, func(other *ConversionRule) bool { return other.request() == r.request() }); i >= 0 {
+	if i := slices.IndexFunc(others, func(other *ConversionRule) bool { return other.answers(r) }); i >= 0 {
 		if same := *others[i]; same.AllowsHelpers != r.AllowsHelpers {
 			same.AllowsHelpers = r.AllowsHelpers
 			conversionRules.put(t, &same)
@@ -112,6 +116,18 @@ func (c AddRule) apply(t *tx) (string, error) {
 func (r ConversionRule) WithTarget() ConversionRule {
 	r.Target = blobs.RefOf([]byte(key(r.Preset.Format, string(r.Preset.Options), strconv.FormatBool(r.Replace)))).Short()
 	return r
+}
+
+// DefaultMinSSIM is the limit that a replacing rule gets below [PreserveLevel], unless its owner names one.
+const DefaultMinSSIM = 0.98
+
+// answers reports whether an existing rule is what asked asks for. Repeating the request for a rule from below [PreserveLevel]
+// must not add one that replaces the files which it keeps.
+func (r *ConversionRule) answers(asked ConversionRule) bool {
+	if asked.Visual && !r.Visual {
+		asked.MinSSIM = DefaultMinSSIM
+	}
+	return r.request() == asked.request()
 }
 
 // request returns a text that is the same for rules that were asked for in the same way.

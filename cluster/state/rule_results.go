@@ -17,6 +17,8 @@ const (
 	OriginalKept = "The original was kept: "
 	// MinReplacedKeep is how long a replaced original stays in the trash at least, whatever the settings say.
 	MinReplacedKeep = 7 * 24 * time.Hour
+
+	resultNotKept = "result_not_kept" // the code of a note
 )
 
 // completeRuleJob stores the output of a job, a private copy, as its rule says. If it must not, the job gets a note instead.
@@ -40,7 +42,7 @@ func (t *tx) completeRuleJob(j *Job, out Content, id MediaID, at time.Time) erro
 	if f.Reason != "" {
 		f.State, j.Notes = ConversionSkipped, append(slices.Clip(j.Notes), f.Reason)
 		if t.view().Level() >= FilmLevel {
-			j.addNotes(nil, []Note{{Code: "result_not_kept", Text: f.Reason}})
+			j.addNotes(nil, []Note{{Code: resultNotKept, Text: f.Reason}})
 		}
 		t.putRuleFile(f)
 		return nil

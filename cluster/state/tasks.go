@@ -94,6 +94,7 @@ type Task struct {
 	Scenes []Scene `json:"scenes,omitempty"` // of a finished segment
 
 	Damage []DamagedSpot `json:"damage,omitempty"` // that a finished part has found in the input
+	Proof  *Proof        `json:"proof,omitempty"`  // of a finished segment or sample
 }
 
 // A Usage is the resource usage of an attempt.
@@ -286,6 +287,7 @@ type FinishTask struct {
 	Scenes []Scene `json:"scenes,omitempty"` // of a segment; since [FilmLevel]
 
 	Damage []DamagedSpot `json:"damage,omitempty"` // of a part; since [PreserveLevel]
+	Proof  *Proof        `json:"proof,omitempty"`  // likewise
 }
 
 // A DamagedSpot is a damaged part of a job's input, in seconds.
@@ -296,7 +298,7 @@ type DamagedSpot struct {
 }
 
 func (c FinishTask) level() int {
-	if len(c.Damage) > 0 {
+	if len(c.Damage) > 0 || c.Proof != nil {
 		return PreserveLevel
 	}
 	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil || len(c.Scenes) > 0 || c.Measured.Score != 0 {
@@ -323,7 +325,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	j.addNotes(c.Notes, c.NoteDetails)
 	done := k.with(func(k *Task) {
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log, k.Scenes = Finished, c.Began, c.At, c.Usage, c.Log, c.Scenes
-		k.Damage = c.Damage
+		k.Damage, k.Proof = c.Damage, c.Proof
 		if k.Measured = c.Measured; !k.Kind.Measures() {
 			k.Output = &c.Output
 		}

@@ -77,7 +77,7 @@ type Job struct {
 
 	CRF      float64   `json:"crf,omitzero"`       // that malla chose for a target quality; the mean if parts of the film differ
 	SSIM     float64   `json:"ssim,omitzero"`      // measured on the result, with target_ssim
-	Metric   string    `json:"metric,omitempty"`   // of the target quality: ssim, vmaf or xpsnr
+	Metric   string    `json:"metric,omitempty"`   // of the target quality: ssim, vmaf, xpsnr or visual
 	Score    float64   `json:"score,omitzero"`     // measured on the result, in that metric
 	Scenes   []Scene   `json:"scenes,omitempty"`   // with per_scene, those that are finished; included only when a single job is requested
 	Estimate bool      `json:"estimate,omitempty"` // the job encodes only samples, and has no output

@@ -24,7 +24,7 @@ type NewRule struct {
 
 	MaxBytes int64   `json:"max_bytes,omitempty"` // storage limit for the rule's versions
 	Replace  bool    `json:"replace,omitempty"`   // replace the uploaded originals in the folder, if the result is smaller and as good
-	MinSSIM  float64 `json:"min_ssim,omitempty"`  // quality that a video needs for that; default 0.98
+	MinSSIM  float64 `json:"min_ssim,omitempty"`  // SSIM that a video needs for that, instead of the visual score
 
 	AllowConvertOnly bool `json:"allow_convert_only,omitempty"` // convert-only nodes may make what replaces the originals
 }

@@ -106,7 +106,7 @@ type RulesAddCmd struct {
 
 	Limit            string  `placeholder:"SIZE" help:"Storage limit for the versions, such as 100GB."`
 	Replace          bool    `help:"Replace uploaded originals. They go to the trash."`
-	MinSSIM          float64 `name:"min-ssim" placeholder:"NUMBER" help:"Quality that a video needs to replace its original (default 0.98)."`
+	MinSSIM          float64 `name:"min-ssim" placeholder:"NUMBER" help:"Replace a video if each second has this SSIM, instead of by its visual score."`
 	AllowConvertOnly bool    `help:"With --replace, let convert-only nodes encode too. You must trust their owners."`
 	DryRun           bool    `short:"n" help:"Only show what the rule would do."`
 	Yes              bool    `short:"y" help:"Do not ask before adding a rule with --replace."`

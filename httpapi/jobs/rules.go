@@ -14,11 +14,10 @@ import (
 )
 
 const (
-	defaultMinSSIM = 0.98
-	lowestMinSSIM  = 0.9
-	maxCodecs      = 30
-	maxProblems    = 100 // of each kind, in a response
-	retryBatch     = 500 // files per log entry
+	lowestMinSSIM = 0.9
+	maxCodecs     = 30
+	maxProblems   = 100 // of each kind, in a response
+	retryBatch    = 500 // files per log entry
 )
 
 // readRule reads and validates the rule in the request.
@@ -53,7 +52,10 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 		r.Preset = v.StorablePreset(r.Preset)
 	}
 	if r.Replace && r.Preset.Kind == "video" {
-		r.MinSSIM = cmp.Or(ask.MinSSIM, defaultMinSSIM)
+		r.Visual = ask.MinSSIM == 0 && v.Level() >= state.PreserveLevel
+		if !r.Visual {
+			r.MinSSIM = cmp.Or(ask.MinSSIM, state.DefaultMinSSIM)
+		}
 	}
 	if r.Preset.Kind != "video" && (r.NextEpisodes > 0 || r.If.MinHeight > 0 || r.If.MaxHeight > 0) {
 		return r, state.InvalidField("preset", "is for audio, so it takes no videos: choose another")
@@ -99,7 +101,7 @@ func checkRuleFields(ask *api.NewRule) error {
 	case ask.MinSSIM != 0 && !ask.Replace:
 		return state.InvalidField("min_ssim", "works only with replace: leave it out")
 	case ask.MinSSIM != 0 && (ask.MinSSIM < lowestMinSSIM || ask.MinSSIM > 1):
-		return state.InvalidField("min_ssim", "must be from %g to 1, such as %g", lowestMinSSIM, defaultMinSSIM)
+		return state.InvalidField("min_ssim", "must be from %g to 1, such as %g", lowestMinSSIM, state.DefaultMinSSIM)
 	}
 	return nil
 }

@@ -114,7 +114,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 			wire.Result = new(tempFileOf(&f))
 		}
 		wire.SizeReduction = new(0.0)
-		if in := float64(j.Input.Content.Blob.Size); in > 0 {
+		if in := float64(j.Input.Content.Blob.Size); in > 0 && j.OutputSize > 0 {
 			wire.SizeReduction = new(api.Round2(100 * (in - float64(j.OutputSize)) / in))
 		}
 	}
@@ -143,12 +143,15 @@ func (l Presenter) addForecast(wire *api.Job, j *state.Job, s *workSum) {
 	}
 }
 
-// metricOf returns the metric of a job's target quality, or "".
+// metricOf returns the metric of a job's target quality or of its proof, or "".
 func metricOf(j *state.Job) string {
 	for _, metric := range []string{"ssim", "vmaf", "xpsnr"} {
 		if bytes.Contains(j.Options, []byte(`"target_`+metric+`":`)) {
 			return metric
 		}
+	}
+	if bytes.Contains(j.Options, []byte(`"per_scene":"true"`)) || (j.Replaces && j.Measured.Score != 0) {
+		return "visual"
 	}
 	return ""
 }

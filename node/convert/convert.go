@@ -153,6 +153,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		return nil, UserError(err)
 	}
 	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
+	d.tries = rule.Visual
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {

@@ -31,6 +31,7 @@ type draft struct {
 	subtitles subtitleFiles
 
 	name     string // of the output; may be empty
+	tries    bool   // samples show first whether the result could replace the input
 	estimate bool   // only samples are encoded
 	dry      bool   // it is only shown
 	hurried  bool   // and so not worth the wait for an index

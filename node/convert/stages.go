@@ -11,6 +11,32 @@ import (
 
 // planStages creates the tasks of a conversion, and before them those that measure what it must know.
 func (p *Planner) planStages(ctx context.Context, item *state.Media, d *draft) error {
+	before := *d
+	if err := p.planSearch(ctx, item, d); err != nil {
+		return err
+	}
+	if sampler := d.plan.Sampler(); d.tries && sampler.Check() == nil && sampler.AreCheap() {
+		d.addTrials(p.samples(ctx, item, before))
+	}
+	return ctx.Err()
+}
+
+// addTrials puts a stage of samples before the tasks that make the video, if they can be encoded like segments.
+func (d *draft) addTrials(samples []plan.Sample) {
+	if len(samples) == 0 || samples[0].To == 0 {
+		return
+	}
+	stage := d.plan.Sampler().TrialStage()
+	for i, k := range d.tasks {
+		if k.Kind == state.Segment || k.Kind.Completes() {
+			d.tasks[i].Stage = stage + 1
+		}
+	}
+	d.addSamples(samples, stage, stage+1, 1)
+}
+
+// planSearch creates the tasks that encode, and those that find their CRF.
+func (p *Planner) planSearch(ctx context.Context, item *state.Media, d *draft) error {
 	staged := p.cfg.State.View().Level() >= state.DurableLevel
 	switch err := d.plan.Sampler().Check(); {
 	case d.estimate && !staged:

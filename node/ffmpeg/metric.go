@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// A Metric is a measure of how much a video looks like its original. Its value is the name of the filter.
+// A Metric is a measure of how much a video looks like its original. Its value is the name of FFmpeg's filter, if that has one.
 type Metric string
 
 // The metrics. A higher score is better in all of them.
@@ -13,6 +13,8 @@ const (
 	SSIM  Metric = "ssim"    // up to 1, the mean of all planes
 	XPSNR Metric = "xpsnr"   // decibels, of the worst plane
 	VMAF  Metric = "libvmaf" // up to 100
+
+	Visual Metric = "visual" // up to 100, of the worst region and moment; package visual computes it
 )
 
 // MaxScore is the highest score in any metric. XPSNR has it for equal videos.
@@ -20,7 +22,7 @@ const MaxScore = 100
 
 // Label returns the name that users know.
 func (m Metric) Label() string {
-	return map[Metric]string{SSIM: "SSIM", XPSNR: "XPSNR", VMAF: "VMAF"}[m]
+	return map[Metric]string{SSIM: "SSIM", XPSNR: "XPSNR", VMAF: "VMAF", Visual: "visual score"}[m]
 }
 
 // Needs returns the pseudo encoders of the nodes that can measure it.

@@ -48,6 +48,7 @@ type Invocation struct {
 
 	Feeder []string  // see [runFed]
 	Stderr io.Writer // may be nil
+	Frames RawFrames // may be zero
 
 	Extra []string // arguments of a further output, which only [Runner.Produce] writes
 }
@@ -133,6 +134,11 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 	if m.Stderr != nil {
 		stderrs = io.MultiWriter(stderrs, m.Stderr)
 	}
+	var stdout io.Writer = reader
+	frames := &frameReader{RawFrames: m.Frames, progress: reader}
+	if m.Frames.Take != nil {
+		stdout = frames
+	}
 	res, err := run(child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
@@ -141,7 +147,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		own:     true,
 		reads:   m.Inputs,
 		usesGPU: m.UsesGPU,
-		stdout:  reader,
+		stdout:  stdout,
 		stderr:  stderrs,
 		alive:   reader.advance.Load,
 		limits:  limits,
@@ -158,7 +164,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		OutTime:    reader.last.OutTime,
 		Frames:     reader.last.Frame,
 		Wall:       res.wall,
-		CPU:        res.cpu,
+		CPU:        res.cpu + frames.spent,
 		PeakRSS:    res.peakRSS,
 		Log:        LogText(said.stderr, append(slices.Clone(m.Inputs), m.Output)...),
 		Complained: complained || Complains(res.stderr, m.input), // the second has the lines of a feeder

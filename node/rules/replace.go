@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
+	"malla/node/convert/visual"
 	"malla/node/convert/worker"
 	"malla/node/media"
 	"malla/node/media/mediafile"
@@ -117,19 +119,30 @@ func (Judge) CheckJob(v *state.View, j *state.Job) error {
 	return ErrNotUpgraded
 }
 
+// Foresee decides from a part of the work whether the rest is worth doing.
+func (Judge) Foresee(j *state.Job, f worker.Forecast) (objection string) {
+	failed := slices.DeleteFunc(slices.Clone(f.Samples), func(score float64) bool { return score >= visual.Limit })
+	switch in := j.Input.Content.Blob.Size; {
+	case !savesEnough(in, f.Bytes):
+		return kept("the result would have at least %d %% of its size, and may have at most %d %%", 100*f.Bytes/max(1, in), 100-minSavedPercent)
+	case 2*len(failed) > len(f.Samples):
+		return kept("%d of %d samples look different, with visual scores from %.0f instead of %d. Choose a lower CRF",
+			len(failed), len(f.Samples), math.Floor(slices.Min(failed)), visual.Limit)
+	case f.Score != 0 && f.Score < visual.Limit:
+		return looksDifferent(f.Score, f.WorstAt)
+	}
+	return objectionToNotes(j, f.Notes)
+}
+
 // Verdict decides whether a result may replace the input of its job.
 func (Judge) Verdict(r *state.ConversionRule, j *state.Job, result worker.Result) (*state.Verdict, error) {
-	in, notes := j.Input.Content, slices.Clone(result.Notes)
-	for _, n := range j.DetailedNotes() {
-		notes = append(notes, note.Note(n))
-	}
+	in := j.Input.Content
 	verdict := &state.Verdict{For: state.FileVersion{ID: j.Input.Media, SHA256: in.Blob.SHA256}}
-	if 100*result.Bytes > (100-minSavedPercent)*in.Blob.Size {
+	if !savesEnough(in.Blob.Size, result.Bytes) {
 		verdict.Objection = kept("the result has %d %% of its size, and may have at most %d %%", 100*result.Bytes/max(1, in.Blob.Size), 100-minSavedPercent)
 		return verdict, nil
 	}
-	if loss := firstLoss(notes); loss != "" {
-		verdict.Objection = kept("the result differs. %s", loss)
+	if verdict.Objection = objectionToNotes(j, result.Notes); verdict.Objection != "" {
 		return verdict, nil
 	}
 	switch found, err := result.Prove(); {
@@ -137,8 +150,31 @@ func (Judge) Verdict(r *state.ConversionRule, j *state.Job, result worker.Result
 		return nil, err
 	case found.Difference != "":
 		verdict.Objection = kept("%s", found.Difference)
-	case in.Kind == string(media.Video) && found.WorstSSIM < r.MinSSIM:
-		verdict.Objection = kept("the SSIM at %d:%02d is %.4f, below the limit of %g", int(found.WorstAt)/60, int(found.WorstAt)%60, found.WorstSSIM, r.MinSSIM)
+	case in.Kind != string(media.Video):
+	case r.Visual && found.Score < visual.Limit:
+		verdict.Objection = looksDifferent(found.Score, found.WorstAt)
+	case !r.Visual && found.WorstSSIM < r.MinSSIM:
+		verdict.Objection = kept("the SSIM at %s is %.4f, below the limit of %g", clock(found.WorstAt), found.WorstSSIM, r.MinSSIM)
 	}
 	return verdict, nil
 }
+
+func savesEnough(original, result int64) bool { return 100*result <= (100-minSavedPercent)*original }
+
+// objectionToNotes returns an objection if one of a job's notes, or of some more, tells of a loss.
+func objectionToNotes(j *state.Job, more []note.Note) string {
+	notes := slices.Clone(more)
+	for _, n := range j.DetailedNotes() {
+		notes = append(notes, note.Note(n))
+	}
+	if loss := firstLoss(notes); loss != "" {
+		return kept("the result differs. %s", loss)
+	}
+	return ""
+}
+
+func looksDifferent(score, at float64) string {
+	return kept("the result looks different at %s, with a visual score of %.0f instead of %d", clock(at), math.Floor(score), visual.Limit)
+}
+
+func clock(seconds float64) string { return fmt.Sprintf("%d:%02d", int(seconds)/60, int(seconds)%60) }

@@ -7,7 +7,6 @@ import (
 	"malla/node/convert/check"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
-	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -127,9 +126,4 @@ func nonVideoInfo(a attempt) media.Info {
 		info.Streams = append(info.Streams, media.Stream{Index: len(info.Streams), Type: sub.Type})
 	}
 	return info
-}
-
-// Prove compares a finished output, which made describes, with the whole input. See [proof.Compare].
-func (e *Encoder) Prove(ctx context.Context, p ffmpeg.Params, made media.Info, progress func(ffmpeg.Progress)) (proof.Evidence, error) {
-	return proof.Compare(ctx, e.runner, p, made, progress)
 }

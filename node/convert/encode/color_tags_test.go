@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"malla/node/convert/proof"
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
 	"malla/node/ffmpeg"
@@ -39,7 +40,7 @@ func TestColorTagsThatFiltersRefuseAreConverted(t *testing.T) {
 			if err != nil || report.SSIM < 0.99 {
 				t.Fatalf("got the SSIM %v and %v%s, want nearly 1", report.SSIM, err, ffmpegtest.Details(err))
 			}
-			if _, err := New(r).Prove(t.Context(), task.Params, report.Output, func(ffmpeg.Progress) {}); err != nil {
+			if _, err := New(r).Prove(t.Context(), task.Params, proof.Claim{Made: report.Output}, func(ffmpeg.Progress) {}); err != nil {
 				t.Errorf("compare with the original: %v%s", err, ffmpegtest.Details(err))
 			}
 			frame, err := New(r).greyFrame(t.Context(), newAttempt(task), 1)

@@ -10,6 +10,7 @@ import (
 
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -28,7 +29,11 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	defer os.Remove(key)
 	m := e.invocation(a, nil)
 	m.Dir, m.Duration, m.Inputs = s.encoding.Dir, s.encoding.Duration, s.encoding.Inputs
-	m.Feeder, m.Args = referenceArgs(s.encoding.Args), scoreArgs(a, s.container, key)
+	meter := meterFor(a.plan.Video)
+	m.Feeder, m.Args = referenceArgs(s.encoding.Args), scoreArgs(a, s.container, key, meter)
+	if meter != nil {
+		m.Frames = ffmpeg.RawFrames{Bytes: meter.FrameBytes(), Rate: meter.FPS, Take: meter.Add}
+	}
 	scored, stderr, err := e.runner.Run(ctx, m, s.progress)
 	report.Scoring += scored.Wall
 	report.CPU, report.ScoringCPU = report.CPU+scored.CPU, report.ScoringCPU+scored.CPU
@@ -40,7 +45,12 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 	if metric == ffmpeg.SSIM {
 		score, unknown = &report.SSIM, note.SSIMUnknown.With()
 	}
-	if *score = metric.Score(stderr); err != nil || *score == 0 {
+	if meter != nil {
+		*score, _ = meter.Worst()
+	} else {
+		*score = metric.Score(stderr)
+	}
+	if err != nil || *score == 0 {
 		e.runner.Logger().InfoContext(ctx, "cannot measure the quality", "metric", metric, "err", err, "log", scored.Log)
 		*score, report.Notes = 0, append(report.Notes, unknown)
 	}
@@ -48,6 +58,19 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 		report.KeyBytes = st.Size()
 	}
 	return nil
+}
+
+// meterFor returns the meter for the target of a video, or nil if FFmpeg measures that.
+func meterFor(v plan.Video) *visual.Meter {
+	if v.Metric != ffmpeg.Visual {
+		return nil
+	}
+	shown := visual.Video{FPS: v.Out.FPS}
+	shown.Width, shown.Height = v.Size()
+	if !v.ToneMaps() {
+		shown.Transfer = v.Source.Color.Transfer
+	}
+	return visual.NewMeter(shown)
 }
 
 // UnscoredError returns the error for a search that cannot go on without a score.
@@ -75,8 +98,8 @@ func referenceArgs(encode []string) (args []string) {
 }
 
 // scoreArgs returns the arguments that compare the output with raw frames from stdin, and copy its first
-// frame to key. Frames are paired by number, because containers round their times.
-func scoreArgs(a attempt, c media.Container, key string) []string {
+// frame to key. Frames are paired by number, because containers round their times. meter is from [meterFor].
+func scoreArgs(a attempt, c media.Container, key string, meter *visual.Meter) []string {
 	v, rate, times := a.plan.Video, "25", ""
 	if v.Metric == ffmpeg.XPSNR { // it judges motion by the frame rate, which setpts may hide
 		rate = strconv.Itoa(max(1, int(cmp.Or(v.Out.FPS, 25)+0.5)))
@@ -87,15 +110,20 @@ func scoreArgs(a attempt, c media.Container, key string) []string {
 	}
 	const untagged = ",setparams=range=tv:colorspace=unknown" // as in the pipe
 	plain := ffmpeg.PlainColorFilter(v.Source) + "settb=1/" + rate + ",setpts=N" + times + untagged
-	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
+	global, compare := ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), v.Metric.Filter("[made]", "[source]", a.Threads)
+	output := []string{"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/" + rate, "-f", "null", "-"}
+	if meter != nil {
+		global, compare = ffmpeg.QuietArgs(ffmpeg.VerboseLevel, a.Threads), meter.Filter("[made]", "[source]", visual.Shortest)
+		output = ffmpeg.RawFramesArgs("[scored]")
+	}
+	return slices.Concat(global, []string{
 		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
 	},
 		withoutGrainArgs(v), ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)),
 		[]string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
 			"-protocol_whitelist", "pipe", "-format_whitelist", string(ffmpeg.NUT), "-codec_whitelist", "rawvideo", "-f", string(ffmpeg.NUT), "-i", "pipe:0",
-			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];" + v.Metric.Filter("[made]", "[source]", a.Threads) + "[scored]",
-			"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/" + rate, "-f", "null", "-",
-			"-map", "0:V:0", "-c", "copy", "-frames:v", "1", "-f", "data", "file:" + key})
+			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];" + compare + "[scored]"},
+		output, []string{"-map", "0:V:0", "-c", "copy", "-frames:v", "1", "-f", "data", "file:" + key})
 }
 
 // withoutGrainArgs returns the input options that decode a result without its synthetic grain, which no metric can match.

@@ -167,7 +167,17 @@ func partOf(a attempt) partFormat {
 type segmentCut struct {
 	zero          int64 // the time of the index that is 0 in the filters, in microseconds
 	input, output []string
-	retime, trim  string // filters: the first gives frames their final times
+	retime        string // filters that give frames their final times
+	start, end    int64  // of those times; end is exclusive, and 0 for the end of the video
+}
+
+// trim returns the filter that drops the frames outside the segment.
+func (c segmentCut) trim() string {
+	trim := "trim=start_pts=" + strconv.FormatInt(c.start, 10)
+	if c.end != 0 {
+		trim += ":end_pts=" + strconv.FormatInt(c.end, 10)
+	}
+	return trim + ","
 }
 
 // cutOf returns how a segment is cut. Unless it is a window of time, ffmpeg seeks to its keyframe and
@@ -180,7 +190,7 @@ func cutOf(a attempt, x media.Index, s media.Segment) segmentCut {
 		zero:   x.Micros(s.From),
 		input:  SegmentSeekArgs(x, s.From, a.plan.Timeline(x).Decoded(s).From),
 		retime: a.indexTicksFilter(x) + uniqueTimesFilter(x, s),
-		trim:   rangeFilter(x, s),
+		end:    endOf(x, s),
 		output: []string{ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, x.TimeBase.String(), "-threads",
 			a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
 			"-frames:v", strconv.Itoa(s.To - s.From + 1)}, // one extra, to detect surplus frames
@@ -200,7 +210,7 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args = append(args, cut.input...)
 	args = append(args, a.GuardArgs()...)
 	args = append(args, "-i", a.Source())
-	a.part = plan.Part{Cut: cut.retime + cut.trim, Start: cut.zero - x.FileStart}
+	a.part = plan.Part{Cut: cut.retime + cut.trim(), Start: cut.zero - x.FileStart}
 	a.plan.Video.InSegments = true
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
 	args = append(args, a.cameraDataArgs()...)
@@ -265,16 +275,15 @@ func seekArgsFrom(x media.Index, first int64, decoded int) []string {
 
 // SegmentTrimFilter returns the filter that drops frames outside the segment.
 func SegmentTrimFilter(x media.Index, s media.Segment) string {
-	return uniqueTimesFilter(x, s) + rangeFilter(x, s)
+	return uniqueTimesFilter(x, s) + segmentCut{end: endOf(x, s)}.trim()
 }
 
-// rangeFilter is like [SegmentTrimFilter] for frames that have unique times.
-func rangeFilter(x media.Index, s media.Segment) string {
-	trim := "trim=start_pts=0"
+// endOf returns the ticks from the start of a segment to the next frame, or 0 if there is none.
+func endOf(x media.Index, s media.Segment) int64 {
 	if s.To < len(x.Pictures) {
-		trim += ":end_pts=" + strconv.FormatInt(x.Pictures[s.To]-x.Pictures[s.From], 10)
+		return x.Pictures[s.To] - x.Pictures[s.From]
 	}
-	return trim + ","
+	return 0
 }
 
 // uniqueTimesFilter returns a filter that moves frames with equal timestamps one tick apart. It returns "" if

@@ -7,7 +7,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 
@@ -38,11 +37,10 @@ func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 	default:
 		c.retime = a.indexTicksFilter(x) + uniqueTimesFilter(x, s)
 	}
-	c.trim = "trim=start_pts=" + strconv.FormatInt(t.Start(s), 10)
+	c.start = t.Start(s)
 	if s.To < t.To {
-		c.trim += ":end_pts=" + strconv.FormatInt(t.Leaving(s.To), 10)
+		c.end = t.Leaving(s.To)
 	}
-	c.trim += ","
 	c.output = []string{ffmpeg.FPSModeFlag, mode, ffmpeg.TimeBaseFlag, t.Base.String(), "-threads", a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
 		"-ss", ffmpeg.TimeText(media.Rescale(t.Start(s), t.Base, media.Microseconds))}
 	return c

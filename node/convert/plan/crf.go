@@ -7,6 +7,7 @@ import (
 
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 )
 
@@ -70,7 +71,8 @@ func (v Video) Quality() Quality {
 	return Quality{metric: v.Metric, target: v.Target, capped: v.MaxBitrate != 0}
 }
 
-// Total is like the function, for the metric of the target. XPSNR takes the mean of the errors, not of their decibels.
+// Total is like the function, for the metric of the target. XPSNR takes the mean of the errors, not of their decibels,
+// and the visual score is that of the worst part.
 func (q Quality) Total(parts []Measurement) Measurement {
 	sum := Total(parts)
 	if q.metric == ffmpeg.XPSNR && sum.Score != 0 {
@@ -80,6 +82,11 @@ func (q Quality) Total(parts []Measurement) Measurement {
 		}
 		sum.Score = ffmpeg.Micro(-20 * math.Log10(mean))
 	}
+	for _, m := range parts {
+		if q.metric == ffmpeg.Visual && m.Frames > 0 {
+			sum.Score = min(sum.Score, m.Score)
+		}
+	}
 	return sum
 }
 
@@ -88,17 +95,23 @@ type crfScale struct {
 	least, most, step float64
 	usual             float64 // gives a typical film usualDensity and usualScores
 	halving           float64 // how much higher a CRF typically halves the size
+	visualHalving     float64 // and doubles the distortion of the visual score
+
+	leastInScene, mostInScene float64 // with a CRF for each scene. Lower wastes bits, and higher shows blocks that a mean score misses
+	mostLowered               float64 // by a [Rescue]
 }
 
 const usualDensity = 0.06 // bits per pixel
 
-var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91}
+var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91, ffmpeg.Visual: 75}
 
 // fidelity converts a score to a scale on which one more means half the distortion.
 func (q Quality) fidelity(score float64) float64 {
 	switch q.metric {
 	case ffmpeg.XPSNR:
 		return score / 3
+	case ffmpeg.Visual:
+		return visual.Fidelity(score)
 	case ffmpeg.VMAF:
 		return -math.Log2(max(ffmpeg.MaxScore+1-score, 1))
 	}
@@ -109,9 +122,9 @@ func (q Quality) fidelity(score float64) float64 {
 func (v Video) crfScale() crfScale {
 	least, most := v.Codec.CRFRange()
 	if v.Codec.Name == spec.X264.Name || v.Codec.Name == spec.X265.Name {
-		return crfScale{least: 1, most: most, step: 0.1, usual: 25, halving: 5.5}
+		return crfScale{least: 1, most: most, step: 0.1, usual: 25, halving: 5.5, visualHalving: 4, leastInScene: 10, mostInScene: 30, mostLowered: 6}
 	}
-	return crfScale{least: max(1, least), most: most, step: 1, usual: 35, halving: 11}
+	return crfScale{least: max(1, least), most: most, step: 1, usual: 35, halving: 11, visualHalving: 12, leastInScene: 10, mostInScene: 50, mostLowered: 12}
 }
 
 // nearest returns the valid CRF that is closest to crf.
@@ -172,7 +185,11 @@ func (s Sampler) NextCRF(rounds []Measurement) (crf float64, settled bool) {
 	case p.SearchesCRF() && c == nil:
 		crf = scale.guess(fidelity(usualScores[p.Video.Metric]) - fidelity(p.Video.Target))
 	case p.SearchesCRF():
-		crf, _ = c.solve(fidelity(p.Video.Target), 1.4*scale.halving)
+		halving := 1.4 * scale.halving
+		if p.Video.Metric == ffmpeg.Visual {
+			halving = scale.visualHalving
+		}
+		crf, _ = c.solve(fidelity(p.Video.Target), halving)
 		crf -= 0.4 * scale.step // rather too good
 	case c == nil:
 		crf = p.FirstPass().CRF()

@@ -99,6 +99,9 @@ func (p Plan) Recipe() string {
 	if p.Audio.names && len(p.Tracks.EncodedSounds()) > 0 && len(p.Tracks.CopiedSounds()) > 0 { // without it, more tracks may be copied
 		recipe += " audio_codec=" + p.Options.AudioCodec
 	}
+	if p.Video.PerScene {
+		recipe += " scenes=bounded"
+	}
 	for _, name := range releaseNeeds(p) {
 		recipe += " " + name
 	}

@@ -9,6 +9,7 @@ import (
 
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -71,6 +72,9 @@ func NewSceneSearch(p Plan) *SceneSearch {
 	gain, halving := 0.25, 2*p.Video.crfScale().halving
 	if p.Video.Codec.Name == spec.X264.Name || p.Video.Codec.Name == spec.X265.Name {
 		gain, halving = 0.55, 7.5
+	}
+	if p.Video.Metric == ffmpeg.Visual {
+		halving = p.Video.crfScale().visualHalving
 	}
 	return &SceneSearch{plan: p, halving: halving, crfs: []float64{p.Video.CRF}, gains: []float64{gain, gain}}
 }
@@ -179,13 +183,10 @@ func (s *SceneSearch) Finish(crf float64) {
 	s.crfs, s.probes, s.finals = append(s.crfs, crf), nil, nil
 }
 
-// scale returns the CRFs that scenes may have.
+// scale returns the CRFs that scenes may have. They must stay below 58, from which SVT-AV1 4.1 writes another sequence header.
 func (s *SceneSearch) scale() crfScale {
-	v := s.plan.Video
-	scale := v.crfScale()
-	if v.Codec.Name == spec.SVTAV1.Name {
-		scale.most = 57 // above it, release 4.1 changes its sequence header
-	}
+	scale := s.plan.Video.crfScale()
+	scale.least, scale.most = scale.leastInScene, scale.mostInScene
 	return scale
 }
 

@@ -15,6 +15,9 @@ type frameLog struct {
 	late    bool   // the original has a track that its start does not show
 	tag     string // the name of one that a frame of the original has
 	partial []byte // line without its end
+
+	seeks       bool   // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
+	first, next string // see [Seal]
 }
 
 // frames describes the frames of one video.
@@ -36,6 +39,7 @@ const (
 
 var (
 	infoLine   = regexp.MustCompile(`^\[(?:showinfo@)?(original|result) @ \w+\] \[(?:info|warning)\] +(.*)`)
+	edgeLine   = regexp.MustCompile(`^\[(?:showinfo@)?(first|next) @ \w+\] \[info\] n:.* checksum:([0-9A-F]{8}) `)
 	frameText  = regexp.MustCompile(`^n: *\d+ pts: *(-?\d{1,15}) .* fmt:(\w+) .*sar:(\S+) s:(\w+) i:([PTB]) `)
 	colourText = regexp.MustCompile(`color_space:(\S+) color_primaries:(\S+) color_trc:(\S+)`)
 	sideText   = regexp.MustCompile(`^side data - ([^:(]{1,80})`)
@@ -72,13 +76,18 @@ func (l *frameLog) read(line string) {
 		l.in.read(m[2])
 	} else if m != nil {
 		l.out.read(m[2])
+	} else if m := edgeLine.FindStringSubmatch(line); m != nil && m[1] == "first" {
+		l.first = m[2]
+	} else if m != nil {
+		l.next = m[2]
 	} else if m := scoreLine.FindStringSubmatch(line); m != nil {
 		score, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
 		l.scores = append(l.scores, score)
 	} else if m := tagLine.FindStringSubmatch(line); m != nil && m[1] != "timecode" {
 		l.tag = m[1]
 	} else if errorLine.MatchString(line) && !strings.Contains(line, "not on whitelist") {
-		l.damaged = l.damaged || len(l.in.times) >= leadIn || !leadInLine.MatchString(line)
+		afterStart := len(l.in.times) >= leadIn || (l.seeks && len(l.in.times) > 0)
+		l.damaged = l.damaged || afterStart || !leadInLine.MatchString(line)
 	}
 }
 

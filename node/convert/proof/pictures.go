@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -22,26 +24,31 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 	case len(videos) > 1:
 		return differs("it has several video tracks")
 	}
-	log := &frameLog{}
+	if c.Visual {
+		if sealed, err := c.compareSealed(ctx, videos[0]); sealed || err != nil {
+			return err
+		}
+	}
+	return c.decodeBoth(ctx, videos[0], 0)
+}
+
+// decodeBoth compares that many frames from the start, or all if that is 0.
+func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) error {
+	source, _ := c.original.Info.Video()
+	log, meter := &frameLog{}, meterFor(source)
 	m := c.runner.NewInvocation(c.original.Params, nil)
-	m.Args, m.Stderr, m.Duration = c.pictureArgs(videos[0]), log, c.original.Info.Duration
+	m.Args, m.Stderr, m.Duration = c.pictureArgs(video, meter, frames), log, c.original.Info.Duration
+	if c.Visual {
+		m.Frames = rawFrames(meter)
+	}
 	_, stderr, err := c.runner.Run(ctx, m, c.progress)
-	switch {
-	case strings.Contains(stderr, "Width and height of input videos must be same"):
+	if strings.Contains(stderr, "Width and height of input videos must be same") {
 		return differs("its frame size changes, or the result has another")
-	case err != nil:
-		return err
-	case log.late:
-		return differs("it has a track that begins too late for FFmpeg to convert it")
-	case log.tag != "":
-		return differs("the result lacks the tag %s of its frames", quoted(log.tag))
-	case log.damaged:
-		return differs("its video has errors, which other players may hide better")
 	}
-	if err := log.compare(); err != nil {
+	if err := cmp.Or(err, log.findings(), log.compare(max(len(log.scores), meter.Frames()))); err != nil {
 		return err
 	}
-	if hidden := videos[0].in.Stored - len(log.in.times); hidden > 0 && c.original.Info.Container == media.MOV {
+	if hidden := video.in.Stored - len(log.in.times); hidden > 0 && frames == 0 && c.original.Info.Container == media.MOV {
 		return differs("its edit list hides %d frames, which the result lacks", hidden)
 	}
 	for _, p := range c.pairs {
@@ -49,41 +56,80 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 			return err
 		}
 	}
-	c.evidence = quality(log.in.times, log.scores)
+
+	if c.Visual {
+		score, frame := meter.Worst()
+		c.evidence = Evidence{Score: score, WorstAt: log.in.times[frame]}
+	} else {
+		c.evidence = quality(log.in.times, log.scores)
+	}
 	c.evidence.WorstAt = max(0, c.evidence.WorstAt-log.in.times[0])
 	return nil
 }
 
-// pictureArgs returns the arguments that log every frame of both videos and its SSIM. Only the result is filtered: it gets
-// the original's range and depth back.
-func (c *comparison) pictureArgs(video pair) []string {
-	const (
-		logged   = "settb=1/1000000,showinfo@%s=checksum=0"
-		numbered = "settb=1/25,setpts=N,setparams=range=tv:colorspace=unknown"
-	)
-	source, _ := c.original.Info.Video()
-	back := "scale=out_range=tv"
-	if source.Color.Range == "pc" || strings.HasPrefix(source.PixFmt, "yuvj") {
-		back = "scale=out_range=pc"
-	}
-	plain := ffmpeg.PlainColorFilter(source)
-	graph := fmt.Sprintf("[0:%d]metadata@tags=print,"+logged+",%s[in];[1:%d]"+logged+",%s,%s[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]",
-		video.in.Index, "original", plain+numbered, video.out.Index, "result", plain+back, numbered)
-	threads := strconv.Itoa(min(c.original.Threads, ffmpeg.MaxDecoderThreads))
-	args := append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), "-copyts", "-filter_complex_threads", threads)
-	args = append(args, c.runner.PlainMatrixArgs(source)...)
-	for _, f := range []file{c.original, c.result} {
-		args = slices.Concat(args, []string{"-threads", threads}, f.GuardArgs(), []string{"-i", f.Source()})
-	}
-	return append(args, "-filter_complex", graph, "-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-")
+func meterFor(original media.Stream) *visual.Meter {
+	width, height := original.Size()
+	return visual.NewMeter(visual.Video{Width: width, Height: height, FPS: original.FPS, Transfer: original.Color.Transfer})
 }
 
-// compare compares everything about the frames but their pixels.
-func (l *frameLog) compare() error {
-	const maxJitter = 0.005 // seconds; Matroska counts milliseconds
+func rawFrames(meter *visual.Meter) ffmpeg.RawFrames {
+	return ffmpeg.RawFrames{Bytes: meter.FrameBytes(), Rate: meter.FPS, Take: meter.Add}
+}
+
+// logged returns the filters that describe each frame to a [frameLog].
+func logged(name string) string { return "settb=1/1000000,showinfo@" + name + "=checksum=0" }
+
+// pictureArgs returns the arguments that log frames of both videos, and measure them. For the SSIM only the result is filtered: it gets
+// the original's range and depth back.
+func (c *comparison) pictureArgs(video pair, meter *visual.Meter, frames int) []string {
+	const numbered = "settb=1/25,setpts=N,setparams=range=tv:colorspace=unknown"
+	source, _ := c.original.Info.Video()
+	plain, head := ffmpeg.PlainColorFilter(source), ""
+	if frames != 0 {
+		head = "trim=end_frame=" + strconv.Itoa(frames) + ","
+	}
+	in := fmt.Sprintf("[0:%d]%smetadata@tags=print,%s,%s", video.in.Index, head, logged("original"), plain)
+	out := fmt.Sprintf("[1:%d]%s%s,%s", video.out.Index, head, logged("result"), plain)
+
+	threads := strconv.Itoa(min(c.original.Threads, ffmpeg.MaxDecoderThreads))
+	inputs := append([]string{"-copyts", "-filter_complex_threads", threads}, c.runner.PlainMatrixArgs(source)...)
+	for _, f := range []file{c.original, c.result} {
+		inputs = slices.Concat(inputs, []string{"-threads", threads}, f.GuardArgs(), []string{"-i", f.Source()})
+	}
+	if c.Visual {
+		graph := in + "null[in];" + out + "null[out];" + meter.Filter("[out]", "[in]", visual.Longest) + "[scored]"
+		return slices.Concat(ffmpeg.QuietArgs(ffmpeg.VerboseLevel, c.original.Threads), inputs, []string{"-filter_complex", graph}, ffmpeg.RawFramesArgs("[scored]"))
+	}
+
+	back := "scale=out_range=tv,"
+	if source.Color.Range == "pc" || strings.HasPrefix(source.PixFmt, "yuvj") {
+		back = "scale=out_range=pc,"
+	}
+	graph := in + numbered + "[in];" + out + back + numbered + "[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]"
+	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), inputs,
+		[]string{"-filter_complex", graph, "-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-"})
+}
+
+// findings returns what the log shows of the original that no result can keep.
+func (l *frameLog) findings() error {
+	switch {
+	case l.late:
+		return differs("it has a track that begins too late for FFmpeg to convert it")
+	case l.tag != "":
+		return differs("the result lacks the tag %s of its frames", quoted(l.tag))
+	case l.damaged:
+		return differs("its video has errors, which other players may hide better")
+	}
+	return nil
+}
+
+const maxJitter = 0.005 // seconds; Matroska counts milliseconds
+
+// compare compares everything about the frames but their pixels. measured is the number of pairs whose pixels were compared.
+func (l *frameLog) compare(measured int) error {
 	in, out := &l.in, &l.out
-	if len(in.times) == 0 || len(in.times) != len(out.times) || len(l.scores) != len(in.times) {
-		return differs("it has %d frames and the result %d, of which %d could be compared", len(in.times), len(out.times), len(l.scores))
+	if len(in.times) == 0 || len(in.times) != len(out.times) || measured != len(in.times) {
+		return differs("it has %d frames and the result %d, of which %d could be compared", len(in.times), len(out.times), measured)
 	}
 	for i, at := range in.times {
 		if math.Abs(at-in.times[0]-(out.times[i]-out.times[0])) > maxJitter {

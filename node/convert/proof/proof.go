@@ -21,7 +21,15 @@ type Evidence struct {
 	// Of a video without a Difference.
 	SSIM      float64 // mean of all frames
 	WorstSSIM float64 // mean of the worst second
-	WorstAt   float64 // when that begins, in seconds
+	Score     float64 // the visual score, instead of those
+	WorstAt   float64 // when the worst part begins, in seconds
+}
+
+// A Claim is a result that may replace its original.
+type Claim struct {
+	Made     media.Info
+	Visual   bool      // its video is judged by the visual score, instead of the SSIM
+	Segments []Segment // from which that video was joined, in order; may be nil
 }
 
 // A difference is the error with which a step ends the comparison.
@@ -40,6 +48,7 @@ func quoted(name string) string {
 }
 
 type comparison struct {
+	Claim
 	runner           *ffmpeg.Runner
 	original, result file
 	pairs            []pair
@@ -50,21 +59,21 @@ type comparison struct {
 	evidence         Evidence
 }
 
-// Compare compares p.Input with p.Output, which made describes. It returns an error only if another attempt may succeed.
-func Compare(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, made media.Info, progress func(ffmpeg.Progress)) (Evidence, error) {
+// Compare compares p.Input with p.Output. It returns an error only if another attempt may succeed.
+func Compare(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, claim Claim, progress func(ffmpeg.Progress)) (Evidence, error) {
 	if err := p.CheckPaths(); err != nil {
 		return Evidence{}, err
 	}
 	p = p.OrDefaults()
-	c := &comparison{runner: r, original: file{Params: p}, result: file{Params: p}, scratch: p.Output, progress: progress}
-	c.result.Input, c.result.More, c.result.Info = p.Output, nil, made
+	c := &comparison{Claim: claim, runner: r, original: file{Params: p}, result: file{Params: p}, scratch: p.Output, progress: progress}
+	c.result.Input, c.result.More, c.result.Info = p.Output, nil, claim.Made
 	defer r.Discard(c.cameraPath())
 	for _, step := range []func(context.Context) error{c.compareHeaders, c.compareCameraData, c.compareExtras, c.compareContents, c.comparePictures} {
 		err := step(ctx)
 		if found, ok := errors.AsType[difference](err); ok {
 			return Evidence{Difference: string(found)}, nil
 		}
-		if told, ok := errors.AsType[*ffmpeg.Error](err); ok && (told.Permanent() || told.Kind == ffmpeg.Unexpected) {
+		if told, _ := errors.AsType[*ffmpeg.Error](err); isUnreadable(err) {
 			r.Logger().InfoContext(ctx, "cannot compare a result with its original", "err", err, "log", told.Log)
 			return Evidence{Difference: "FFmpeg cannot compare it with the result"}, nil
 		}
@@ -73,4 +82,10 @@ func Compare(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, made media.
 		}
 	}
 	return c.evidence, nil
+}
+
+// isUnreadable reports whether FFmpeg would fail on the same files again.
+func isUnreadable(err error) bool {
+	told, ok := errors.AsType[*ffmpeg.Error](err)
+	return ok && (told.Permanent() || told.Kind == ffmpeg.Unexpected)
 }

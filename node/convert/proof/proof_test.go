@@ -41,7 +41,7 @@ func TestProofFindsEachDifference(t *testing.T) {
 			suite.LongExcept(t, "audio_track_2_is_not", "interlac")
 			t.Parallel()
 			out := ffmpegtest.Make(t, "out.mkv", strings.Fields("-i "+in+" -map 0 -c copy "+args)...)
-			got, err := Compare(t.Context(), r, ffmpeg.Params{Input: in, Output: out, Info: info}, info, func(ffmpeg.Progress) {})
+			got, err := Compare(t.Context(), r, ffmpeg.Params{Input: in, Output: out, Info: info}, Claim{Made: info}, func(ffmpeg.Progress) {})
 			if err != nil || !strings.Contains(got.Difference, want) || want == "" && got.WorstSSIM != 1 {
 				t.Errorf("got %+v and %v, want %q", got, err, want)
 			}
@@ -83,7 +83,7 @@ func FuzzFrameLog(f *testing.F) {
 		if !reflect.DeepEqual(whole, parts) {
 			t.Errorf("got %+v in two writes, want %+v", parts, whole)
 		}
-		if whole.compare() == nil && math.IsNaN(quality(whole.in.times, whole.scores).WorstSSIM) {
+		if whole.compare(len(whole.scores)) == nil && math.IsNaN(quality(whole.in.times, whole.scores).WorstSSIM) {
 			t.Error("the quality is no number")
 		}
 	})

@@ -23,6 +23,7 @@ func (r Request) Untouched() Copying {
 		return Copying{}
 	}
 	same := both
+	same.Film = r.Options.PerScene != On
 	for _, row := range optionTable {
 		if row.chosen(&r.Options) != "" {
 			same.Film, same.Sound = same.Film && row.unaffected.Film, same.Sound && row.unaffected.Sound

@@ -226,7 +226,7 @@ var optionTable = []optionRow{
 	},
 	{
 		Option: Option{Name: "per_scene", Type: "switch", Group: VideoGroup, Default: off, Values: []string{off, On},
-			Label: "Quality for each scene", Hint: "Gives each scene the CRF at which it reaches the target quality", Example: On,
+			Label: "Quality for each scene", Hint: "Gives each scene the CRF at which it looks like the original, or reaches the target quality", Example: On,
 			Meaning: map[string]string{off: "one CRF for the film", On: "a CRF for each scene"}},
 		choice:     func(o *Options) any { return &o.PerScene },
 		setting:    func(r *Request) any { return &r.Video.PerScene },

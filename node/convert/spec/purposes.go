@@ -137,7 +137,6 @@ func (p Purpose) with(chosen Options) (Request, error) {
 		usual := row.chosen(&p.Options)
 		opt, taken := option(f.allowed(o), row.Name)
 		taken = taken && (row.Name != "audio_codec" || slices.Contains(opt.Values, usual)) // it may be for another format
-		taken = taken && (row.Name != "per_scene" || o.hasTarget())
 		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) ||
 			row.Name == "audio_codec" && usual == CopyCodec && chosen.changesAudio() {
 			continue
@@ -158,6 +157,9 @@ func (o Options) contradicts(name string) bool {
 		return true
 	}
 	if slices.ContainsFunc(Conflicts(name), o.has) {
+		return true
+	}
+	if (name == "per_scene" && o.fixedRate() != "") || (o.PerScene == On && slices.Contains(fixedRates, name)) {
 		return true
 	}
 	return name == "profile" && (o.CRF != nil && *o.CRF == 0 || o.VideoBitDepth == 10)

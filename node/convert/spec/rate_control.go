@@ -1,6 +1,8 @@
 package spec
 
 import (
+	"slices"
+
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -21,8 +23,15 @@ func (r Request) HasCRF() bool {
 // SearchesCRF reports whether the CRF must be found on samples, because the user asked for a score.
 func (r Request) SearchesCRF() bool { return r.Video.Target != 0 }
 
-func (o Options) hasTarget() bool {
-	return o.TargetSSIM != 0 || o.TargetVMAF != 0 || o.TargetXPSNR != 0
+// fixedRates lists the options that leave no CRF to be chosen for each scene.
+var fixedRates = []string{"crf", "video_bitrate", "size_mb"}
+
+// fixedRate returns the first of [fixedRates] that is set, or "".
+func (o Options) fixedRate() string {
+	if i := slices.IndexFunc(fixedRates, o.has); i >= 0 {
+		return fixedRates[i]
+	}
+	return ""
 }
 
 func (o Options) metric() ffmpeg.Metric {
@@ -31,6 +40,8 @@ func (o Options) metric() ffmpeg.Metric {
 		return ffmpeg.VMAF
 	case o.TargetXPSNR != 0:
 		return ffmpeg.XPSNR
+	case o.PerScene == On && o.TargetSSIM == 0:
+		return ffmpeg.Visual
 	}
 	return ffmpeg.SSIM
 }

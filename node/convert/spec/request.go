@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -135,6 +136,9 @@ func Resolve(format string, o Options) (Request, error) {
 		v.put(row.setting(&r))
 	}
 	r.Video.Metric = o.metric()
+	if r.Video.Metric == ffmpeg.Visual {
+		r.Video.Target = visual.Target
+	}
 	if err := cmp.Or(r.checkConflicts(o), r.resolveParams(), r.checkEncoderSettings()); err != nil {
 		return r, err
 	}
@@ -193,8 +197,10 @@ func (r *Request) checkEncoderSettings() error {
 	switch {
 	case limited && v.Codec.Name == SVTAV1.Name && chosen && adaptive == 0:
 		return &OptionError{Field: "options.encoder_params", Reason: "with aq-mode=0, SVT-AV1 keeps no level or max_bitrate; omit one of them"}
-	case v.PerScene && !r.SearchesCRF():
-		return &OptionError{Field: "options.per_scene", Reason: "needs a target; add target_ssim, target_vmaf or target_xpsnr"}
+	case v.PerScene && v.Encoder == Hardware:
+		return &OptionError{Field: "options.per_scene", Reason: "needs a software encoder; omit it or options.encoder"}
+	case v.PerScene && r.Options.fixedRate() != "":
+		return &OptionError{Field: "options.per_scene", Reason: "cannot be combined with " + r.Options.fixedRate() + "; omit one of them"}
 	case v.MaxBitrate != 0 && v.MaxBitrate < v.Bitrate:
 		return &OptionError{Field: "options.max_bitrate", Reason: "must be at least the video_bitrate"}
 	case limited && lossless && v.Encoder != Hardware:
@@ -219,6 +225,9 @@ func (r Request) FieldAbove(level int) (field string, needs int) {
 		if level < row.level && row.chosen(&r.Options) != "" {
 			return "options." + row.Name, row.level
 		}
+	}
+	if level < 11 && r.Video.Metric == ffmpeg.Visual {
+		return "options.per_scene", 11
 	}
 	if level < 10 && r.BurnSubtitles == BurnFile {
 		return "options.burn_subtitles", 10

@@ -46,7 +46,11 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err != nil {
 		return taskOutput{}, err
 	}
-	made, err := w.storeOutput(ctx, t, p, report)
+	verdict, err := t.prover.verdict(ctx, p, &report)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	made, err := w.storeOutput(ctx, t, p, report, verdict)
 	made.units = 0
 	return made, err
 }

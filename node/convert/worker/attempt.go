@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -37,6 +38,7 @@ type taskRun struct {
 	source  source
 	encoder encoder
 	output  output
+	prover  *prover
 
 	freeSlot func()       // see [Loan].Done
 	shared   *sharedInput // nil until the task needs it
@@ -81,13 +83,18 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		log.InfoContext(ctx, "a task waits for the rest of its upload", "err", logText(err))
 		return
 	}
+	if why, ok := errors.AsType[objection](err); ok {
+		w.propose(ctx, t, state.KeepOriginal{Task: t.task.ID, Attempt: t.number, Objection: string(why), At: w.cfg.Now().UTC()})
+		log.InfoContext(ctx, "the result could not replace its original; ending the job", "reason", string(why))
+		return
+	}
 	if again, ok := errors.AsType[*refitError](err); ok {
-		w.redo(ctx, t, state.RefitSegments{Task: t.task.ID, Attempt: t.number, Segments: again.segments, At: w.cfg.Now().UTC()})
+		w.propose(ctx, t, state.RefitSegments{Task: t.task.ID, Attempt: t.number, Segments: again.segments, At: w.cfg.Now().UTC()})
 		log.InfoContext(ctx, "the result missed its size; encoding some segments again", "segments", len(again.segments))
 		return
 	}
 	if redo, ok := w.partsToRedo(t, err); ok {
-		w.redo(ctx, t, redo)
+		w.propose(ctx, t, redo)
 		log.WarnContext(ctx, "some parts cannot be joined; making them again", "parts", len(redo.Parts), "err", logText(err))
 		return
 	}
@@ -127,6 +134,7 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 		t.info.Streams = slices.Concat(t.info.Streams, w.cfg.Recall(*files).Streams)
 	}
 	t.source, t.encoder, t.output = w.sourceOf(view, t), w.encoderOf(view, t), w.outputOf(t)
+	t.prover = newProver(w, view, t)
 	return t, true
 }
 
@@ -170,7 +178,7 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 			return taskOutput{}, err
 		}
 	}
-	if err := t.checkOlderNodes(); err != nil {
+	if err := cmp.Or(t.checkOlderNodes(), t.prover.foresee()); err != nil {
 		return taskOutput{}, err
 	}
 	release, err := w.cfg.Blobs.Reserve(t.output.scratchBytes(w.spaceNeeded(t)))

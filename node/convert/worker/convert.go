@@ -30,11 +30,27 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err != nil {
 		return taskOutput{}, err
 	}
-	if err := w.chooseCRF(ctx, t); err != nil {
+	var p encode.Task
+	var verdict *state.Verdict
+	report, err := t.prover.untilSame(func() (report encode.Report, err error) {
+		if err := w.chooseCRF(ctx, t); err != nil {
+			return report, err
+		}
+		p = w.params(t, "out", in...)
+		p.Threads = w.threads(t)
+		if report, err = w.encodeWhole(ctx, t, p); err == nil {
+			verdict, err = t.prover.verdict(ctx, p, &report)
+		}
+		return report, err
+	})
+	if err != nil {
 		return taskOutput{}, err
 	}
-	p := w.params(t, "out", in...)
-	p.Threads = w.threads(t)
+	return w.storeOutput(ctx, t, p, report, verdict)
+}
+
+// encodeWhole runs the encoder on the whole input, until the output exceeds the owner's quota.
+func (w *Worker) encodeWhole(ctx context.Context, t *taskRun, p encode.Task) (encode.Report, error) {
 	inside, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (_ encode.Report, err error) {
@@ -51,18 +67,11 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err != nil && ctx.Err() == nil && inside.Err() != nil {
 		err = context.Cause(inside)
 	}
-	if err != nil {
-		return taskOutput{}, err
-	}
-	return w.storeOutput(ctx, t, p, report)
+	return report, err
 }
 
 // storeOutput stores the final output of a job.
-func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, report encode.Report) (taskOutput, error) {
-	verdict, err := w.verdict(ctx, t, p, &report)
-	if err != nil {
-		return taskOutput{}, err
-	}
+func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, report encode.Report, verdict *state.Verdict) (taskOutput, error) {
 	blob, err := t.output.keep(ctx, p.Output)
 	if err != nil {
 		return taskOutput{}, err

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -28,7 +29,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		measured.Bytes = made.content.Blob.Size // users see it after the part is deleted
 	}
 	if made.verdict != nil {
-		measured.SSIM = made.report.SSIM
+		measured.SSIM, measured.Score = cmp.Or(made.report.SSIM, measured.SSIM), cmp.Or(made.report.Score, measured.Score)
 	}
 	if t.task.Kind.Completes() {
 		made.report.Notes = append(made.report.Notes, w.qualityNotes(t, measured)...)
@@ -38,7 +39,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	for _, s := range made.report.Scenes {
 		scenes = append(scenes, state.Scene(s))
 	}
-	if !t.encoder.isMember() { // the mesh learns no costs from what a helper claims
+	if !t.encoder.isMember() || t.prover.rescue.CRF != 0 { // the mesh learns no costs from what a helper claims, or from repeated work
 		made.units = 0
 	}
 	err := w.report(ctx, state.FinishTask{
@@ -57,6 +58,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Verdict:  made.verdict,
 		Scenes:   scenes,
 		Damage:   spots,
+		Proof:    t.prover.part,
 
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})
@@ -92,8 +94,8 @@ func refused(err error) bool {
 	return errors.As(err, &refusal) && refusal.Kind != state.NoLeader && refusal.Kind != state.Busy
 }
 
-// redo reports that some parts must be made again.
-func (w *Worker) redo(ctx context.Context, t *taskRun, cmd state.Command) {
+// propose ends an attempt with a command that says what its job does next.
+func (w *Worker) propose(ctx context.Context, t *taskRun, cmd state.Command) {
 	if err := w.report(ctx, cmd); refused(err) && !errors.Is(err, state.ErrStale) {
 		w.fail(ctx, t, err) // otherwise the task would seem to run forever
 	}

@@ -99,14 +99,19 @@ func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg 
 		return encode.Report{}, "", err
 	}
 	p := w.params(t, "segment", in...)
-	p.Trial = t.task.Kind.Measures()
-	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+	p.Trial = t.task.Kind.Measures() && !t.prover.isTrial(&t.task) // the prover needs the output
+	encodeOnce := func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 		if err := w.chooseCRF(ctx, t); err != nil {
 			return encode.Report{}, err
 		}
 		p.Request, p.Threads = t.plan.Request, w.threads(t)
-		return t.encoder.segment(ctx, p, index, seg, progress)
-	})
+		report, err := t.encoder.segment(ctx, p, index, seg, progress)
+		if err == nil {
+			err = t.prover.comparePart(ctx, p, index, seg, &report, progress)
+		}
+		return report, err
+	}
+	report, err := t.prover.untilSame(func() (encode.Report, error) { return w.run(ctx, t, encodeOnce) })
 	return report, p.Output, err
 }
 

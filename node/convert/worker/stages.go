@@ -75,7 +75,11 @@ func (w *Worker) qualityNotes(t *taskRun, result plan.Measurement) []note.Note {
 // has its slot, so that it knows as many finished segments as possible.
 func (w *Worker) chooseCRF(ctx context.Context, t *taskRun) error {
 	switch {
-	case t.task.Stage == 0 || t.task.Kind.Measures():
+	case t.prover.rescue.CRF != 0:
+		lowered := t.asked.AtCRF(t.prover.rescue.CRF)
+		lowered.Video.PerScene = false
+		t.plan = t.asked.With(lowered)
+	case t.task.Stage == 0 || t.task.Kind.Measures() || !t.asked.FindsCRF():
 	case t.asked.SearchesCRF():
 		f := w.findings(t)
 		crf, _ := t.asked.Sampler().NextCRF(f.Rounds)
@@ -101,6 +105,9 @@ func (w *Worker) firstPass(ctx context.Context, t *taskRun) (taskOutput, error) 
 
 // sample encodes a sample at the CRF that the earlier rounds suggest. It does nothing if they were close enough.
 func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
+	if t.prover.isTrial(&t.task) {
+		return t.prover.trial(ctx)
+	}
 	crf, settled := 0.0, false
 	switch budgeted := t.asked.SharesBits() && !t.job.Estimate; {
 	case budgeted && t.task.Stage == 0:
@@ -176,7 +183,7 @@ func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement 
 		return plan.Measurement{}
 	case t.task.Kind == state.Assembly:
 		return w.findings(t).total(t.asked.Video)
-	case t.job.Estimate:
+	case t.job.Estimate, t.prover.isTrial(&t.task):
 		return report.Typical(t.plan.Request)
 	}
 	return report.Measurement(t.plan.Request)

@@ -70,7 +70,8 @@ type LocalFiles interface {
 // Converter runs FFmpeg.
 type Converter interface {
 	Convert(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
-	Prove(ctx context.Context, p ffmpeg.Params, made media.Info, progress func(ffmpeg.Progress)) (proof.Evidence, error)
+	Prove(ctx context.Context, p ffmpeg.Params, claim proof.Claim, progress func(ffmpeg.Progress)) (proof.Evidence, error)
+	ProveSegment(ctx context.Context, p encode.Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (proof.Segment, ffmpeg.Result, error)
 	ReadBurnText(ctx context.Context, p encode.Task) ([]byte, error)
 	Segment(ctx context.Context, p encode.Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (encode.Report, error)
 	Audio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)

@@ -481,6 +481,10 @@ func (m *mesh) SampleAudio(context.Context, encode.Task, func(ffmpeg.Progress)) 
 	return encode.Report{}, errNoFFmpeg
 }
 
-func (m *mesh) Prove(context.Context, ffmpeg.Params, media.Info, func(ffmpeg.Progress)) (proof.Evidence, error) {
+func (m *mesh) ProveSegment(context.Context, encode.Task, media.Index, media.Segment, func(ffmpeg.Progress)) (proof.Segment, ffmpeg.Result, error) {
+	return proof.Segment{}, ffmpeg.Result{}, errors.ErrUnsupported
+}
+
+func (m *mesh) Prove(context.Context, ffmpeg.Params, proof.Claim, func(ffmpeg.Progress)) (proof.Evidence, error) {
 	return proof.Evidence{}, errors.ErrUnsupported
 }

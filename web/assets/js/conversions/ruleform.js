@@ -99,7 +99,7 @@ function RuleForm({ folder, playlists }) {
         numberField('min_height', 'rules.minHeight'), numberField('max_height', 'rules.maxHeight'),
         numberField('min_bit_rate', 'rules.minBitRate', { step: 'any' }), numberField('min_age_days', 'rules.minAge'),
         replaces
-          ? numberField('min_ssim', 'rules.minSSIM', { value: '0.98', min: 0.9, max: 1, step: 'any' })
+          ? numberField('min_ssim', 'rules.minSSIM', { min: 0.9, max: 1, step: 'any', hint: t('rules.minSSIM.hint') })
           : numberField('max_bytes', 'rules.storageLimit', { step: 'any' })))),
     files.value === 'folder' && h('div', null, h('label', { class: 'choice' },
       h('input', { type: 'checkbox', id: 'sheet-replace', name: 'replace', checked: replaces, onInput: () => { isReplacing.value = !replaces; } }),

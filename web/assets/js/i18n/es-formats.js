@@ -87,7 +87,7 @@ export default {
   'option.hint.target_ssim': 'Busca el CRF con muestras; 1 sería igual al original',
   'option.hint.target_vmaf': 'Busca el CRF con muestras; necesita un FFmpeg con libvmaf',
   'option.hint.target_xpsnr': 'Busca el CRF con muestras; necesita FFmpeg 7.1 o posterior',
-  'option.hint.per_scene': 'Da a cada escena el CRF con el que alcanza la calidad objetivo',
+  'option.hint.per_scene': 'Da a cada escena el CRF con el que se ve como el original, o alcanza la calidad objetivo',
   'option.hint.max_bitrate': 'Limita los picos, para reproductores con un búfer de dos segundos',
   'option.hint.max_fps': 'Reduce un valor más alto y mantiene los demás',
   'option.hint.level': 'Mantiene el vídeo dentro de lo que un dispositivo puede reproducir',

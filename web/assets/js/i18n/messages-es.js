@@ -221,7 +221,6 @@ export const messages = {
   'cannot be 10 with a profile or a hardware encoder for H.264; omit one of them':
     'no puede ser 10 con un perfil o un codificador por hardware para H.264: quita uno de ellos',
   'cannot be combined with the video_codec copy; omit one of them': 'no se puede usar al conservar el vídeo original: quita una de las dos opciones',
-  'needs a target; add target_ssim, target_vmaf or target_xpsnr': 'necesita una calidad objetivo: añade una de SSIM, VMAF o XPSNR',
   'only one track can be the default': 'solo una pista puede ser la predeterminada',
   '%s is not a parameter of %s that malla knows; omit it, or choose from %s': 'malla no conoce {1} como parámetro de {2}: quítalo, o elige entre {3}',
   '%s cannot hold track %s (%s); choose mkv, or use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',

@@ -1,0 +1,32 @@
+package encode
+
+import (
+	"context"
+	"os"
+
+	"malla/node/convert/plan"
+	"malla/node/convert/proof"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Prove compares a finished output with the whole input. See [proof.Compare].
+func (e *Encoder) Prove(ctx context.Context, p ffmpeg.Params, claim proof.Claim, progress func(ffmpeg.Progress)) (proof.Evidence, error) {
+	return proof.Compare(ctx, e.runner, p, claim, progress)
+}
+
+// ProveSegment compares the output of [Encoder.Segment] with the same input. See [proof.CompareSegment].
+func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (proof.Segment, ffmpeg.Result, error) {
+	t.Threads = 1
+	a, err := e.begin(t)
+	if err != nil {
+		return proof.Segment{}, ffmpeg.Result{}, err
+	}
+	defer os.Remove(a.extractFile())
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return proof.Segment{}, ffmpeg.Result{}, err
+	}
+	cut := cutOf(a, x, s)
+	frames := proof.Range{InputArgs: cut.input, Retime: cut.retime, Start: cut.start, End: cut.end, Seconds: plan.SecondsOf(x, s)}
+	return proof.CompareSegment(ctx, e.runner, a.Params, partOf(a).container, frames, progress)
+}
