@@ -4,8 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/convert"
+	"malla/node/convert/damage"
+	"malla/node/convert/worker"
 )
 
 func presetFor(t *testing.T, ask state.Conversion) state.Preset {
@@ -59,6 +62,25 @@ func TestReplacingKeepsAllOrSaysWhyNot(t *testing.T) {
 		rightReason := (kept == "") == (row.kept == "") && strings.Contains(kept, row.kept)
 		if err != nil || !rightReason || !strings.Contains(string(options), row.options) {
 			t.Errorf("%s: got %s, %q, %v, want %s and the reason %q", row.name, options, kept, err, row.options, row.kept)
+		}
+	}
+}
+
+func TestReplacingEndsEarlyOnlyWithAReason(t *testing.T) {
+	job := &state.Job{Input: state.Input{Content: &state.Content{Blob: blobs.Blob{Size: 1000}}}}
+	for _, row := range []struct {
+		worker.Forecast
+		want string
+	}{
+		{worker.Forecast{}, ""},
+		{worker.Forecast{Bytes: 800, Samples: []float64{70, 79, 80, 95}, Score: 80}, ""},
+		{worker.Forecast{Bytes: 1990}, "at least 199 % of its size"},
+		{worker.Forecast{Samples: []float64{70.9, 79, 79.9, 95}}, "3 of 4 samples look different, with visual scores from 70 "},
+		{worker.Forecast{Score: 79.9, WorstAt: 125}, "at 2:05, with a visual score of 79 "},
+		{worker.Forecast{Notes: damage.Notes([]damage.Spot{{From: 3, To: 4}})}, "damaged"},
+	} {
+		if got := (Judge{}).Foresee(job, row.Forecast); (got == "") != (row.want == "") || !strings.Contains(got, row.want) {
+			t.Errorf("got %q for %+v, want %q", got, row.Forecast, row.want)
 		}
 	}
 }

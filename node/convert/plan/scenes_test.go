@@ -51,7 +51,7 @@ func TestSceneSearchReachesTheTargetWithFewEncodes(t *testing.T) {
 		p, _ := perScene(o)
 		search, missed, wasted, finals := NewSceneSearch(p), 0, 0, 0
 		for range scenes {
-			right, halving, gain := 15+20*random.Float64(), search.halving*(0.7+0.7*random.Float64()), 0.3+0.3*random.Float64()
+			right, halving, gain := 12+17*random.Float64(), search.halving*(0.7+0.7*random.Float64()), 0.3+0.3*random.Float64()
 			kept, keptScore := 0.0, 0.0
 			for r, final, ok := search.Next(); ok; r, final, ok = search.Next() {
 				worse := gain
@@ -95,5 +95,22 @@ func TestScenesThatAreBlackHardlyRaiseTheXPSNR(t *testing.T) {
 	v := Video{VideoSettings: spec.VideoSettings{Metric: ffmpeg.XPSNR}}
 	if got := v.Quality().Total([]Measurement{{Frames: 10, Score: 30}, {Frames: 10, Score: ffmpeg.MaxScore}}).Score; math.Abs(got-36.02) > 0.01 {
 		t.Errorf("got %v, want that of half the error", got)
+	}
+}
+
+func TestSceneSearchStaysWithinItsRange(t *testing.T) {
+	for codec, limits := range map[string][2]float64{spec.X264.Name: {10, 30}, spec.X265.Name: {10, 30}, spec.SVTAV1.Name: {10, 50}} {
+		for i, score := range []float64{0.5, 0.99999} {
+			p, _ := perScene(spec.Options{VideoCodec: codec})
+			search, kept := NewSceneSearch(p), 0.0
+			for r, final, ok := search.Next(); ok; r, final, ok = search.Next() {
+				if search.Add(r.Video.CRF, score-r.Video.CRF/1e7, final) {
+					kept = r.Video.CRF
+				}
+			}
+			if kept != limits[i] {
+				t.Errorf("%s: got the CRF %v for scores of %v, want %v", codec, kept, score, limits[i])
+			}
+		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"malla/node/ffmpeg"
 )
 
 func requestWith(format string, pairs ...string) (Request, error) {
@@ -55,7 +57,9 @@ func TestEncoderSettingsAreRefusedByName(t *testing.T) {
 		{`"preset":"phone"`, "purpose takes presets"},
 		{`"preset":5`, "options.preset: choose one of ultrafast"},
 		{`"video_codec":"av1","max_bitrate":"1M","encoder_params":"aq-mode=0"`, "with aq-mode=0"},
-		{`"per_scene":true`, "options.per_scene: needs a target"},
+		{`"per_scene":true,"crf":20`, "options.per_scene: cannot be combined with crf"},
+		{`"per_scene":true,"size_mb":20`, "options.per_scene: cannot be combined with size_mb"},
+		{`"per_scene":true,"encoder":"hardware"`, "options.per_scene: needs a software encoder"},
 		{`"max_bitrate":"1M","video_bitrate":"2M"`, "options.max_bitrate: must be at least"},
 		{`"video_codec":"copy","crf":20`, "options.crf: does not apply to the codec copy"},
 		{`"video_codec":"copy","from":20`, "options.from: cannot be combined with the video_codec copy"},
@@ -139,4 +143,22 @@ func FuzzTracksHaveOnlyKnownCodecsAndNumbers(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestPerSceneNeedsNoTarget(t *testing.T) {
+	r, err := ParseRequest(SaveSpace, "", json.RawMessage(`{"per_scene":true}`))
+	if err != nil || r.Video.Metric != ffmpeg.Visual || !r.SearchesCRF() || r.Untouched().Film {
+		t.Errorf("got %+v and %v, want a search for the visual score", r.Video, err)
+	}
+	r, _ = NewRequest("mkv", json.RawMessage(`{"per_scene":true}`))
+	if field, needs := r.FieldAbove(10); field != "options.per_scene" || needs != 11 {
+		t.Errorf("got the field %q for level %d, want per_scene for 11", field, needs)
+	}
+	r, err = ParseWithPreset("mine", "mkv", json.RawMessage(`{"per_scene":true}`), "", json.RawMessage(`{"crf":20}`))
+	if err != nil || r.Video.PerScene || r.SearchesCRF() {
+		t.Errorf("got %+v and %v, want the CRF instead of the preset's scenes", r.Video, err)
+	}
+	if r, err = NewRequest("mkv", json.RawMessage(`{"per_scene":false,"crf":20}`)); err != nil || r.SearchesCRF() {
+		t.Errorf("got %+v and %v, want the CRF", r.Video, err)
+	}
 }

@@ -104,7 +104,7 @@ func foreignBlocks(data []byte) (all [][]byte) {
 	return all
 }
 
-func checkNothingIsLost(t *testing.T, original, result []byte) {
+func checkNothingIsLost(t *testing.T, original, result []byte, filter string) {
 	t.Helper()
 	in, out := nodetest.File(t, "in", original), nodetest.File(t, "out", result)
 	has := factsOf(t, out)
@@ -121,7 +121,7 @@ func checkNothingIsLost(t *testing.T, original, result []byte) {
 	if bytes.HasPrefix(result, []byte("fLaC")) {
 		return
 	}
-	log := output(t, "ffmpeg -i "+in+" -i "+out+" -lavfi [0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]ssim=f=- -an -f null -")
+	log := output(t, "ffmpeg -i "+in+" -i "+out+fmt.Sprintf(" -lavfi [0:v]%s,settb=1,setpts=N[a];[1:v]%[1]s,settb=1,setpts=N[b];[a][b]ssim=f=- -an -f null -", filter))
 	scores := regexp.MustCompile(`All:(\S+)`).FindAllStringSubmatch(log, -1)
 	for second := range max(1, len(scores)-9) {
 		mean := 0.0

@@ -63,6 +63,7 @@ type recording struct {
 	flagged        bool   // a Matroska file calls its progressive video interlaced, as mkvmerge does for DVDs
 	data           string // format of the data track that the subtitles of an MP4 become
 	trailer        []byte
+	minSSIM        float64 // of the rule
 }
 
 const wasteful = " -c:v libx264 -preset ultrafast -qp 1 -g 1 "
@@ -95,6 +96,14 @@ func (r recording) make(t *testing.T) []byte {
 	return append(film, r.trailer...)
 }
 
+// judgedSize returns the filter with which the pictures are compared. Grain may change, unless the rule asks for an SSIM.
+func (r recording) judgedSize() string {
+	if strings.Contains(r.filter, grain) && r.minSSIM == 0 {
+		return "scale=iw/4:ih/4:flags=area"
+	}
+	return "null"
+}
+
 func box(kind, content string) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(8+len(content))), kind+content...)
 }
@@ -117,10 +126,10 @@ func (h *home) replace(t *testing.T, r recording) (reason string) {
 		preset = "music-archive"
 	}
 	id := h.put(folder+"/a."+r.ending, original)
-	done := h.idle(h.add(api.NewRule{Folder: &folder, Preset: preset, Replace: true}))
+	done := h.idle(h.add(api.NewRule{Folder: &folder, Preset: preset, Replace: true, MinSSIM: r.minSSIM}))
 	switch now := h.get("/media/" + id); {
 	case done.Replaced == 1:
-		checkNothingIsLost(t, original, now)
+		checkNothingIsLost(t, original, now, r.judgedSize())
 		return ""
 	case done.Skipped != 1 || !bytes.Equal(now, original):
 		t.Fatalf("got %+v, want the file replaced or kept", done)
@@ -156,13 +165,14 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 		"take":  {recording{ending: "wav", args: "-write_bext 1 -metadata originator=Harbour"}, ""},
 		"tape":  {recording{ending: "avi", args: "-s 720x576 -r 25 -t 0.2 -c:v dvvideo"}, "only DV"},
 		"call":  {recording{ending: "mkv", grows: true}, "frame size"},
-		"scene": {recording{ending: "mkv", filter: grain}, "SSIM at 0:02"},
+		"scene": {recording{ending: "mkv", filter: grain, minSSIM: 0.98}, "SSIM at 0:02"},
+		"grain": {recording{ending: "mkv", filter: grain}, ""},
 		"XMP":   {recording{ending: "mp4", trailer: box("uuid", "0123456789abcdefHarbour")}, "uuid"},
 		"iXML":  {recording{ending: "wav", trailer: chunk("iXML", "Harbour.")}, "iXML"},
 		"loop":  {recording{ending: "wav", trailer: chunk("smpl", "Harbour.")}, "smpl"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "phone", "iPhone", "camcorder", "rip", "call", "scene", "iXML")
+			suite.LongExcept(t, "phone", "iPhone", "camcorder", "rip", "call", "scene", "grain", "iXML")
 			if got := h.replace(t, row.recording); (got == "") != (row.kept == "") || !strings.Contains(got, row.kept) {
 				t.Errorf("got the reason %q, want %q", got, row.kept)
 			}
@@ -211,6 +221,7 @@ func TestReplacingLosesNothingOfRandomFiles(t *testing.T) {
 				suite.Long(t)
 			}
 			made := randomRecording(suite.Rand(t))
+			made.minSSIM = 0.98 * float64(n%2)
 			t.Logf("%+v", made)
 			t.Log(h.replace(t, made))
 		})

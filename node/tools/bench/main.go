@@ -57,9 +57,9 @@ type settings struct {
 	plot        string
 }
 
-// allCases are those of the parts transcode, speedup, scenes, collection, film and lending.
+// allCases are those of the parts transcode, speedup, scenes, quality, collection, film and lending.
 var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes " +
-	"alone 3 8 32 simulated tenfold speed idle scenes handbrake")
+	"alone 3 8 32 simulated tenfold speed idle scenes handbrake clips films")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 
@@ -115,6 +115,7 @@ var parts = []part{
 	{"transcode", "malla transcode on one node beside ffmpeg: five codecs, a folder, and a song beside ten films", true, 3 * time.Hour, transcodePart},
 	{"speedup", "malla transcode on one and four slow nodes, on unequal ones, and while one is killed (a quarter of an hour)", true, time.Hour, speedup},
 	{"scenes", "a CRF for each scene beside one for the film, and one node beside HandBrakeCLI (needs the package opencv-doc)", true, time.Hour, scenesPart},
+	{"quality", "replacing rules and a CRF for each scene, on footage with and without grain (needs Linux and the package opencv-doc)", true, time.Hour, qualityPart},
 	{"lending", "convert-only nodes beside storing nodes, and what 200 idle ones cost their host (five minutes; needs Linux)", true, time.Hour, lending},
 	{
 		"film",
@@ -131,7 +132,7 @@ func main() {
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, collection, film, lending: which cases")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, quality, collection, film, lending: which cases")
 	flag.IntVar(&s.runs, "runs", 5, "single, transcode, scenes, blobs, proposals, peers, film: runs of each, of which the median counts")
 	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode, film: length of the 720p film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")

@@ -11,11 +11,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
 	"strings"
 
-	"malla/httpapi/api"
+	"malla/node/convert/visual"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -72,8 +70,6 @@ var sceneCodecs = []sceneCodec{
 	{"av1", "--video-codec av1 --preset 7", "-c:v libsvtav1 -preset 7 -g 240", "-e svt_av1 --encoder-preset 7", 32, 1},
 }
 
-const sceneTarget = 0.98 // SSIM
-
 func scenesPart(ctx context.Context, s settings, out *report) (err error) {
 	b := &sceneBench{settings: s, out: out, output: filepath.Join(s.dir, "out.mkv"),
 		rows: [][]string{{"case", "baseline", "malla", "ratio", "limit", "verdict"}}}
@@ -94,7 +90,7 @@ func scenesPart(ctx context.Context, s settings, out *report) (err error) {
 			err = errors.Join(err, b.handBrake(ctx, c))
 		}
 	}
-	out.title("real footage of 576p on one node: a CRF for each scene at an SSIM of %g; HandBrakeCLI, medians of %d", sceneTarget, s.runs)
+	out.title("real footage of 576p on one node: a CRF for each scene; HandBrakeCLI, medians of %d", s.runs)
 	out.table(b.rows)
 	return err
 }
@@ -104,40 +100,32 @@ func (b *sceneBench) add(name, unit string, baseline, ours, limit float64) {
 		b.out.atMost(ours/baseline, limit)})
 }
 
-// perScene compares with the one CRF at which ffmpeg's worst scene reaches the target.
+// perScene compares with the one CRF at which ffmpeg's worst scene looks the same.
 func (b *sceneBench) perScene(ctx context.Context, c sceneCodec) error {
-	run, err := b.node.transcode(ctx, b.settings, b.film, b.output, append(strings.Fields(c.flags), "--per-scene", "--target-ssim", fmt.Sprint(sceneTarget))...)
+	run, err := b.node.transcode(ctx, b.settings, b.film, b.output, append(strings.Fields(c.flags), "--per-scene")...)
 	if err != nil {
 		return err
 	}
-	scores, err := b.sceneScores(ctx, run.job.Scenes)
-	reached := 0.0
-	for i, score := range scores {
-		if score >= sceneTarget {
-			reached += 1 / float64(len(scores))
-		}
-		say("  %+v: SSIM %.4f", run.job.Scenes[i], score)
+	for _, scene := range run.job.Scenes {
+		say("  %+v", scene)
 	}
+	reached, err := visualScore(ctx, b.output, b.film)
 	var megabytes, cpu, found float64
-	for good, bad := 8.0, 48.0; bad-good > c.step && err == nil; {
-		crf := math.Round((good+bad)/2/c.step) * c.step
+	for good, bad := c.crf-16, c.crf+8; bad-good > c.step && err == nil; {
+		crf, score := math.Round((good+bad)/2/c.step)*c.step, 0.0
 		cmd := exec.CommandContext(ctx, "ffmpeg", strings.Fields(fmt.Sprintf("-nostdin -v error -y -i %s %s -crf %g %s", b.film, c.options, crf, b.output))...)
 		if _, err = timedCommand(cmd); err == nil {
-			scores, err = b.sceneScores(ctx, run.job.Scenes)
+			score, err = visualScore(ctx, b.output, b.film)
 		}
-		worst := 1.0
-		for _, score := range scores {
-			worst = min(worst, score)
-		}
-		if worst < sceneTarget {
+		if score < visual.Limit {
 			bad = crf
-		} else if err == nil {
+		} else {
 			good, found, megabytes, cpu = crf, crf, b.megabytes(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
 		}
 	}
 	b.add(fmt.Sprintf("%s: size, against ffmpeg at CRF %g", c.name, found), "MB", megabytes, float64(run.job.OutputSize)/1e6, 0.8)
-	b.rows = append(b.rows, []string{fmt.Sprintf("%s: share of %d scenes that reach the target", c.name, len(scores)), "", "", ratio(reached), "0.95",
-		b.out.atLeast(reached+1e-9, 0.95)})
+	b.rows = append(b.rows, []string{fmt.Sprintf("%s: visual score of the worst of %d scenes", c.name, len(run.job.Scenes)), "", ratio(reached), "",
+		fmt.Sprint(visual.Limit), b.out.atLeast(reached, visual.Limit)})
 	b.add(c.name+": CPU time, against that encode", "s", cpu, spent(run.job), 1.6)
 	return err
 }
@@ -148,27 +136,6 @@ func (b *sceneBench) megabytes() float64 {
 		return math.NaN()
 	}
 	return float64(info.Size()) / 1e6
-}
-
-var frameSSIM = regexp.MustCompile(`All:([0-9.]+)`)
-
-// sceneScores returns ffmpeg's SSIM of each scene of the output.
-func (b *sceneBench) sceneScores(ctx context.Context, scenes []api.Scene) (scores []float64, err error) {
-	const graph = "[0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]ssim=stats_file=-"
-	said, err := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-i", b.output, "-i", b.film, "-filter_complex", graph, "-f", "null", "-").Output()
-	frames := frameSSIM.FindAllSubmatch(said, -1)
-	for _, scene := range scenes {
-		if err != nil || int64(len(frames)) < scene.Frames {
-			return nil, errors.Join(errors.New("the SSIM of some frames is missing"), err)
-		}
-		sum := 0.0
-		for _, frame := range frames[:scene.Frames] {
-			score, _ := strconv.ParseFloat(string(frame[1]), 64)
-			sum += score
-		}
-		scores, frames = append(scores, sum/float64(scene.Frames)), frames[scene.Frames:]
-	}
-	return scores, err
 }
 
 // handBrake compares the time, and the size at the same SSIM, which it interpolates between two values of CRF.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,18 +14,29 @@ import (
 const tick = 0.01 // seconds
 
 // cpuOf is the CPU time in seconds that the processes have used so far.
-func cpuOf(pids ...int) (sum float64, err error) {
+func cpuOf(pids ...int) (float64, error) { return sumTimes(pids, 2) }
+
+// cpuDuring returns the CPU seconds that the processes, and their children that end, use while work runs.
+func cpuDuring(pids []int, work func() error) (float64, error) {
+	before, errBefore := sumTimes(pids, 4)
+	err := work()
+	after, errAfter := sumTimes(pids, 4)
+	return after - before, errors.Join(errBefore, err, errAfter)
+}
+
+// sumTimes adds up the first n of utime, stime, cutime and cstime; see proc(5).
+func sumTimes(pids []int, n int) (sum float64, err error) {
 	for _, pid := range pids {
 		fields, err := statOf(strconv.Itoa(pid))
 		if err != nil {
 			return 0, err
 		}
-		for _, f := range fields[11:13] { // utime and stime, see proc(5)
-			n, err := strconv.ParseFloat(f, 64)
+		for _, f := range fields[11 : 11+n] {
+			ticks, err := strconv.ParseFloat(f, 64)
 			if err != nil {
 				return 0, err
 			}
-			sum += n * tick
+			sum += ticks * tick
 		}
 	}
 	return sum, nil
