@@ -27,6 +27,9 @@ func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s med
 		return proof.Segment{}, ffmpeg.Result{}, err
 	}
 	cut := cutOf(a, x, s)
-	frames := proof.Range{InputArgs: cut.input, Retime: cut.retime, Start: cut.start, End: cut.end, Seconds: plan.SecondsOf(x, s)}
-	return proof.CompareSegment(ctx, e.runner, a.Params, partOf(a).container, frames, progress)
+	part := proof.Part{
+		Container: partOf(a).container, Codec: a.plan.Video.Codec.ID,
+		InputArgs: cut.input, Retime: cut.retime, Start: cut.start, End: cut.end, Seconds: plan.SecondsOf(x, s),
+	}
+	return proof.CompareSegment(ctx, e.runner, a.Params, part, progress)
 }

@@ -73,8 +73,8 @@ func NewSceneSearch(p Plan) *SceneSearch {
 	if p.Video.Codec.Name == spec.X264.Name || p.Video.Codec.Name == spec.X265.Name {
 		gain, halving = 0.55, 7.5
 	}
-	if p.Video.Metric == ffmpeg.Visual {
-		halving = p.Video.crfScale().visualHalving
+	if p.Video.Metric == ffmpeg.Visual { // it sees more of what a fast preset loses
+		gain, halving = 1.5*gain, p.Video.crfScale().visualHalving
 	}
 	return &SceneSearch{plan: p, halving: halving, crfs: []float64{p.Video.CRF}, gains: []float64{gain, gain}}
 }

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"math"
 	"sort"
 
@@ -73,16 +72,6 @@ func sumOf(trials []Trial) (sum Trial) {
 		sum.Share, sum.Bytes = sum.Share+t.Share, sum.Bytes+t.Bytes
 	}
 	return sum
-}
-
-// LeastAudioBytes returns the size of the audio that is copied, as far as its bit rates are known.
-func (s Sampler) LeastAudioBytes() (bytes int64) {
-	for _, sound := range s.plan.Tracks.Sounds() {
-		if s.plan.Tracks.Copies(sound) {
-			bytes += int64(float64(sound.BitRate) * cmp.Or(sound.Duration, s.plan.Duration()) / 8)
-		}
-	}
-	return min(bytes, s.plan.Input.Size)
 }
 
 // A Rescue finds a lower CRF for a video that does not look like its original. The zero value has not tried yet.

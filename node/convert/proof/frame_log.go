@@ -34,6 +34,7 @@ const (
 	changing    = "changing" // the value of a trait that is not the same in all frames
 
 	pixelFormat = "pixel format"
+	frameSize   = "frame size"
 	pixelShape  = "pixel aspect ratio"
 )
 
@@ -98,7 +99,7 @@ func (f *frames) read(text string) {
 	if m := frameText.FindStringSubmatch(text); m != nil {
 		micros, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
 		f.times, f.fields = append(f.times, micros/1e6), append(f.fields, m[5][0])
-		f.note(m[2:], pixelFormat, pixelShape, "frame size")
+		f.note(m[2:], pixelFormat, pixelShape, frameSize)
 	} else if m := colourText.FindStringSubmatch(text); m != nil {
 		f.note(m[1:], "colour matrix", "colour gamut", "transfer curve")
 	} else if _, uuid, ok := strings.Cut(text, "UUID="); ok && !encodersUUID.MatchString(uuid) {

@@ -50,6 +50,15 @@ func (l *packetList) read(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params
 	return run, l.readFrom(listed)
 }
 
+// withHeaders returns the arguments that give packets the same form before and after joining, which puts the header of H.264
+// into its keyframes.
+func withHeaders(codec string) []string {
+	if codec != "h264" {
+		return nil
+	}
+	return []string{"-bsf:v", "h264_mp4toannexb"}
+}
+
 func (l *packetList) readFrom(r io.Reader) error {
 	_, err := io.Copy(&ffmpeg.RowWriter{Take: func(row []string) error {
 		l.add(row[0])

@@ -24,10 +24,12 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 	case len(videos) > 1:
 		return differs("it has several video tracks")
 	}
-	if c.Visual {
-		if sealed, err := c.compareSealed(ctx, videos[0]); sealed || err != nil {
+	if c.Visual && len(c.Segments) > 0 {
+		doubt, err := c.compareSealed(ctx, videos[0])
+		if doubt == "" || err != nil {
 			return err
 		}
+		c.runner.Logger().InfoContext(ctx, "decoding all of a result and its original", "reason", doubt)
 	}
 	return c.decodeBoth(ctx, videos[0], 0)
 }
@@ -42,7 +44,7 @@ func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) err
 		m.Frames = rawFrames(meter)
 	}
 	_, stderr, err := c.runner.Run(ctx, m, c.progress)
-	if strings.Contains(stderr, "Width and height of input videos must be same") {
+	if log.in.traits[frameSize] == changing || strings.Contains(stderr, "Width and height of input videos must be same") {
 		return differs("its frame size changes, or the result has another")
 	}
 	if err := cmp.Or(err, log.findings(), log.compare(max(len(log.scores), meter.Frames()))); err != nil {

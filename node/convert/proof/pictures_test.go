@@ -71,8 +71,9 @@ func TestProofDecodesOnlyTheStartOfSealedSegments(t *testing.T) {
 	}
 	parts := []string{part(0, ""), part(half, "")}
 	var sealed []Segment
-	for i, frames := range []Range{{End: half}, {Start: half}} {
-		found, _, err := CompareSegment(t.Context(), r, ffmpeg.Params{Input: in, Output: parts[i], Info: info}.OrDefaults(), media.MOV, frames, nil)
+	for i, frames := range []Part{{End: half}, {Start: half}} {
+		frames.Container, frames.Codec = media.MOV, "h264"
+		found, _, err := CompareSegment(t.Context(), r, ffmpeg.Params{Input: in, Output: parts[i], Info: info}.OrDefaults(), frames, nil)
 		if err != nil || found.Score < visual.Limit || found.Seal.Frames != half {
 			t.Fatalf("got %+v and %v for segment %d, want a seal", found, err, i)
 		}
@@ -101,7 +102,7 @@ func TestProofDecodesOnlyTheStartOfSealedSegments(t *testing.T) {
 			suite.LongExcept(t, "as_sealed", "another_start", "other_packets", "other_times")
 			t.Parallel()
 			list := mediatest.Write(t, "list", fmt.Appendf(nil, "file %s\nfile %s\n", parts[0], cmp.Or(row.second, parts[1])))
-			out := encoded(t, "out.mkv", "-f concat -safe 0 -auto_convert 0 -i "+list+" -c copy -disposition:v default "+row.args)
+			out := encoded(t, "out.mkv", "-f concat -safe 0 -i "+list+" -c copy -disposition:v default "+row.args)
 			claim := Claim{Made: ffmpegtest.Probe(t, r, out), Visual: true, Segments: slices.Clone(sealed)}
 			if row.change != nil {
 				row.change(&claim.Segments[1])

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -35,22 +36,22 @@ type Segment struct {
 	KeyBytes int64   // of its first frame
 }
 
-// A Range selects the frames of the original that a segment was made from.
-type Range struct {
+// A Part describes the file of a segment, and selects the frames of the original that it was made from.
+type Part struct {
+	Container media.Container
+	Codec     string
+
 	InputArgs  []string
 	Retime     string // filters that end with a comma; may be empty
 	Start, End int64  // times of the frames after those filters; End is exclusive, and 0 for the end of the video
 	Seconds    float64
 }
 
-// CompareSegment compares the video in p.Output, which has that container, with a range of p.Input. It returns an error only if
-// another attempt may succeed.
-func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, container media.Container, at Range,
-	progress func(ffmpeg.Progress),
-) (Segment, ffmpeg.Result, error) {
+// CompareSegment compares the video in p.Output with its frames of p.Input. It returns an error only if another attempt may succeed.
+func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at Part, progress func(ffmpeg.Progress)) (Segment, ffmpeg.Result, error) {
 	source := p.Info.Main()
 	meter, log := meterFor(source), &frameLog{seeks: true}
-	guard := ffmpeg.OwnGuardArgs(container, ffmpeg.DemuxerList, string(ffmpeg.NUT))
+	guard := ffmpeg.OwnGuardArgs(at.Container, ffmpeg.DemuxerList, string(ffmpeg.NUT))
 	m := r.NewInvocation(p, nil)
 	m.Stderr, m.Duration, m.Frames = log, at.Seconds, rawFrames(meter)
 	m.Args = slices.Concat(ffmpeg.QuietArgs(ffmpeg.VerboseLevel, 1), []string{"-filter_complex_threads", "1"}, r.PlainMatrixArgs(source),
@@ -65,7 +66,7 @@ func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, cont
 	found := Segment{Score: score, WorstAt: log.in.times[frame] - log.in.times[0]}
 
 	own := packetList{cuts: []int{meter.Frames()}}
-	listing, err := own.read(ctx, r, p, slices.Concat(guard, []string{"-i", "file:" + p.Output, "-map", "0:v:0"}), progress)
+	listing, err := own.read(ctx, r, p, slices.Concat(guard, []string{"-i", "file:" + p.Output, "-map", "0:v:0"}, withHeaders(at.Codec)), progress)
 	run.CPU += listing.CPU
 	if err != nil {
 		return found, run, unlessUnreadable(err)
@@ -86,7 +87,7 @@ func unlessUnreadable(err error) error {
 }
 
 // graph returns the filters that log the frames of the range, those at its edges and those of the segment, and pair them for a meter.
-func (at Range) graph(source media.Stream, meter *visual.Meter) string {
+func (at Part) graph(source media.Stream, meter *visual.Meter) string {
 	from := func(start int64) string { return "trim=start_pts=" + strconv.FormatInt(start, 10) }
 	edge := func(name string, start int64) string {
 		return fmt.Sprintf("[%s]%s,trim=end_frame=1,showinfo@%[1]s,nullsink;", name, from(start))
@@ -105,36 +106,36 @@ func (at Range) graph(source media.Stream, meter *visual.Meter) string {
 // headFrames is how many frames are decoded of a result whose segments are sealed. They show what its container does to all frames.
 const headFrames = 60
 
-// compareSealed returns the evidence from the seals. ok is false if they do not prove that the result has every frame.
-func (c *comparison) compareSealed(ctx context.Context, video pair) (ok bool, err error) {
-	if !areLinked(c.Segments) {
-		return false, nil
+// compareSealed takes the evidence from the seals. If they do not prove that the result has every frame, doubt says why.
+func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt string, err error) {
+	if doubt := brokenLink(c.Segments); doubt != "" {
+		return doubt, nil
 	}
-	original, result := packetList{}, packetList{}
+	var original, result packetList
 	for _, s := range c.Segments {
 		result.cuts = append(result.cuts, s.Seal.Frames)
 	}
-	for _, side := range []struct {
-		packets *packetList
-		file    file
-		track   track
-	}{{&original, c.original, video.in}, {&result, c.result, video.out}} {
-		input := append(side.file.GuardArgs(), "-copyts", "-i", side.file.Source(), "-map", "0:"+strconv.Itoa(side.track.Index))
-		if _, err := side.packets.read(ctx, c.runner, side.file.Params, input, c.progress); err != nil {
-			return false, unlessUnreadable(err)
-		}
+	list := func(packets *packetList, f file, t track, filter ...string) error {
+		input := slices.Concat(f.GuardArgs(), []string{"-copyts", "-i", f.Source(), "-map", "0:" + strconv.Itoa(t.Index)}, filter)
+		_, err := packets.read(ctx, c.runner, f.Params, input, c.progress)
+		return err
+	}
+	if err := cmp.Or(list(&original, c.original, video.in), list(&result, c.result, video.out, withHeaders(video.out.Codec)...)); err != nil {
+		return "the packets cannot be listed", unlessUnreadable(err)
+	}
+	if !original.hasTimesOf(&result) || video.in.Stored > len(original.times) { // an edit list may hide packets
+		return "the packets of the original have other times", nil
 	}
 	isSealed := func(hash string, s Segment) bool { return hash == s.Seal.Packets }
-	isComplete := original.hasTimesOf(&result) && video.in.Stored <= len(original.times) // an edit list may hide packets
-	if !isComplete || !result.matchesCuts() || !slices.EqualFunc(result.hashes, c.Segments, isSealed) {
-		return false, nil
+	if !result.matchesCuts() || !slices.EqualFunc(result.hashes, c.Segments, isSealed) {
+		return "the result has other packets than the segments", nil
 	}
 
 	if err := c.decodeBoth(ctx, video, headFrames); err != nil {
-		return false, err
+		return "", err
 	}
 	if c.evidence.Score < visual.Limit {
-		return false, nil
+		return "the first frames look different", nil
 	}
 	first := 0
 	for _, s := range c.Segments {
@@ -143,19 +144,19 @@ func (c *comparison) compareSealed(ctx context.Context, video pair) (ok bool, er
 		}
 		first += s.Seal.Frames
 	}
-	return true, nil
+	return "", nil
 }
 
-// areLinked reports whether there are sealed segments, each of which begins at the frame after the one before, up to the end.
-func areLinked(segments []Segment) bool {
+// brokenLink returns "" if all segments are sealed, and each begins at the frame after the one before, up to the end.
+func brokenLink(segments []Segment) string {
 	for i, s := range segments {
 		next := ""
 		if i+1 < len(segments) {
 			next = segments[i+1].Seal.First
 		}
 		if s.Seal.Frames <= 0 || s.Seal.Next != next || s.Seal.Format != segments[0].Seal.Format {
-			return false
+			return fmt.Sprintf("the seals of segment %d and its neighbours are missing or do not match", i+1)
 		}
 	}
-	return len(segments) > 0
+	return ""
 }

@@ -99,13 +99,12 @@ func (p *prover) foresee() error {
 	var f Forecast
 	var samples, segments []plan.Trial
 	var spots []damage.Spot
-	rest := t.asked.Sampler().LeastAudioBytes()
 	for k := range p.w.cfg.State.View().TasksOf(t.job.ID) {
 		switch {
 		case k.State != state.Finished:
 			continue
 		case k.Kind == state.Audio && k.Output != nil:
-			rest = k.Output.Blob.Size
+			f.Bytes = k.Output.Blob.Size
 		case k.Proof == nil:
 		case k.Kind == state.Sample:
 			samples = append(samples, plan.Trial{Share: k.Proof.Share, Bytes: k.Measured.Bytes})
@@ -117,7 +116,7 @@ func (p *prover) foresee() error {
 			spots = append(spots, damage.Spot(spot))
 		}
 	}
-	f.Bytes, f.Notes = rest+plan.LeastBytes(samples, segments), damage.Notes(spots)
+	f.Bytes, f.Notes = f.Bytes+plan.LeastBytes(samples, segments), damage.Notes(spots)
 	return p.ask(f)
 }
 

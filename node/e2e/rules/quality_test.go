@@ -72,7 +72,7 @@ func TestReplacingGivesUpEarly(t *testing.T) {
 		reason string
 	}{
 		"lean":    {splitRule{seconds: 60, source: "-c:v libx264 -preset veryfast -crf 35 -g 50", options: `"crf": 12`}, "would have at least"},
-		"poor":    {splitRule{seconds: 60, source: wasteful, options: `"crf": 34`}, "samples look different"},
+		"poor":    {splitRule{seconds: 60, source: "-vf noise=c0s=60,gblur=2" + wasteful, options: `"crf": 34`}, "samples look different"},
 		"spoiled": {splitRule{seconds: 30, source: wasteful, options: `"crf": 12`, spoil: brighter(4)}, "looks different at"},
 	} {
 		t.Run(name, func(t *testing.T) {
