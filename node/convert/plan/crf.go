@@ -103,7 +103,7 @@ type crfScale struct {
 
 const usualDensity = 0.06 // bits per pixel
 
-var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91, ffmpeg.Visual: 75}
+var usualScores = map[ffmpeg.Metric]float64{ffmpeg.SSIM: 0.98, ffmpeg.XPSNR: 35, ffmpeg.VMAF: 91, ffmpeg.Visual: 76}
 
 // fidelity converts a score to a scale on which one more means half the distortion.
 func (q Quality) fidelity(score float64) float64 {

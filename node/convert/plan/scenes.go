@@ -58,6 +58,7 @@ func (t Timeline) Scenes(part media.Segment, changes []int) (scenes []media.Segm
 // A SceneSearch finds the CRFs of the scenes of a segment, one after the other. Fast encodes predict each CRF, so
 // that most scenes are encoded only once with the real settings. Its methods are pure.
 type SceneSearch struct {
+	sceneAim
 	plan    Plan
 	halving float64 // how much higher a CRF usually doubles the distortion
 	probes  curve   // of the current scene
@@ -73,10 +74,11 @@ func NewSceneSearch(p Plan) *SceneSearch {
 	if p.Video.Codec.Name == spec.X264.Name || p.Video.Codec.Name == spec.X265.Name {
 		gain, halving = 0.55, 7.5
 	}
-	if p.Video.Metric == ffmpeg.Visual { // it sees more of what a fast preset loses
-		gain, halving = 1.5*gain, p.Video.crfScale().visualHalving
+	aim := meanAim
+	if p.Video.Metric == ffmpeg.Visual {
+		aim, halving = visualAim, p.Video.crfScale().visualHalving
 	}
-	return &SceneSearch{plan: p, halving: halving, crfs: []float64{p.Video.CRF}, gains: []float64{gain, gain}}
+	return &SceneSearch{plan: p, sceneAim: aim, halving: halving, crfs: []float64{p.Video.CRF}, gains: []float64{gain, gain}}
 }
 
 // ProbedPart returns the frames of a scene that its fast encodes use: a second, from the keyframe before its middle.
@@ -98,9 +100,9 @@ func (s *SceneSearch) oneCRF(crf float64) spec.Request {
 	return r
 }
 
-// probesScenes reports whether a faster preset saves enough time.
+// probesScenes reports whether a faster preset saves enough time. It predicts a visual score worse than the earlier scenes do.
 func (s *SceneSearch) probesScenes() bool {
-	return s.plan.Video.Speed() > slices.Index(spec.Presets, "veryfast")
+	return s.plan.Video.Metric != ffmpeg.Visual && s.plan.Video.Speed() > slices.Index(spec.Presets, "veryfast")
 }
 
 // probe returns the fast conversion of a scene.
@@ -112,11 +114,19 @@ func (s *SceneSearch) probe(crf float64) spec.Request {
 	return r
 }
 
-// Limits of the search for one scene.
-const (
-	maxProbes, maxFinals = 2, 3
-	safety               = 0.17 // fidelity above the target to aim at, because a miss costs another encode
-	farOff               = 0.45 // fidelity beyond which a probe predicts badly
+const maxProbes = 2
+
+// A sceneAim says how closely the search for one scene meets the target.
+type sceneAim struct {
+	maxFinals int
+	safety    float64 // fidelity above the target to aim at, because a miss costs another encode
+	farOff    float64 // fidelity beyond which a first try is not good enough
+}
+
+// At one CRF, the visual scores of scenes differ far less than mean scores do. So only a close search saves anything.
+var (
+	meanAim   = sceneAim{maxFinals: 3, safety: 0.17, farOff: 0.45}
+	visualAim = sceneAim{maxFinals: 4, safety: 0.1, farOff: 0.12}
 )
 
 // Next returns the next encode of the current scene. final means that it has the real settings. ok is false if the best of those will do.
@@ -129,10 +139,10 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	case s.probes == nil && s.finals == nil:
 		return s.probe(scale.nearest(mean(s.crfs))), !probes, true
 	case s.finals == nil:
-		aim := target + safety - mean(s.gains)
+		aim := target + s.safety - mean(s.gains)
 		crf, _ := s.probes.solve(aim, usual)
 		crf, last := scale.nearest(crf), s.probes[len(s.probes)-1]
-		if len(s.probes) < maxProbes && math.Abs(last.log-aim) > farOff && crf != last.crf {
+		if len(s.probes) < maxProbes && math.Abs(last.log-aim) > s.farOff && crf != last.crf {
 			return s.probe(crf), false, true
 		}
 		return s.oneCRF(crf), true, true
@@ -140,21 +150,21 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	if s.probes != nil {
 		_, usual = s.probes.solve(target, usual)
 	}
-	crf, _ := s.finals.solve(target+safety/2*float64(len(s.finals)), usual)
+	crf, _ := s.finals.solve(target+s.safety/2*float64(len(s.finals)), usual)
 	if best, lower, stuck := s.finals.peak(target); stuck && v.MaxBitrate != 0 {
 		crf = (best + lower) / 2
 	}
 	crf = scale.nearest(crf)
-	tolerated := 2 * farOff
+	tolerated := 2 * s.farOff
 	if !probes && len(s.finals) == 1 { // it was only a probe
-		tolerated = farOff
+		tolerated = s.farOff
 	}
 	if s.best.log < target {
 		crf = min(crf, scale.nearest(s.best.crf-scale.step))
 	}
 	again := s.best.log < target || s.best.log > target+tolerated && crf > s.best.crf
 	tried := slices.ContainsFunc(s.finals, func(p point) bool { return p.crf == crf })
-	return s.oneCRF(crf), true, again && !tried && len(s.finals) < maxFinals
+	return s.oneCRF(crf), true, again && !tried && len(s.finals) < s.maxFinals
 }
 
 // Add records the score of the encode from [SceneSearch.Next]. It reports whether that is the best final one so far:

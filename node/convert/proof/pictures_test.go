@@ -94,7 +94,7 @@ func TestProofDecodesOnlyTheStartOfSealedSegments(t *testing.T) {
 		"another start":  {change: func(s *Segment) { s.Seal.First = "00000000" }, passes: true},
 		"another format": {change: func(s *Segment) { s.Seal.Format = "other" }, passes: true},
 		"other packets":  {second: part(half, ",drawbox=c=black:t=fill:enable='gt(n,30)'")},
-		"other times":    {args: `-bsf:v setts=ts=TS+20*gt(N\,80)`, difference: "another time"},
+		"other times":    {args: `-bsf:v setts=ts=TS*if(gt(N\,80)\,1.01\,1)`, difference: "another time"},
 		"cut short":      {args: "-frames:v 90", difference: "96 frames"},
 		"other shape":    {args: "-aspect 1", trusted: true, difference: "aspect ratio"},
 	} {

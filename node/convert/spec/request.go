@@ -137,7 +137,7 @@ func Resolve(format string, o Options) (Request, error) {
 	}
 	r.Video.Metric = o.metric()
 	if r.Video.Metric == ffmpeg.Visual {
-		r.Video.Target = visual.Target
+		r.Video.Target = visual.Limit
 	}
 	if err := cmp.Or(r.checkConflicts(o), r.resolveParams(), r.checkEncoderSettings()); err != nil {
 		return r, err

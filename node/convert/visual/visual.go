@@ -13,13 +13,8 @@ import (
 	"math"
 )
 
-// Scores go from 0 to 100, which equal videos have.
-const (
-	// Limit is the lowest score at which a video looks the same.
-	Limit = 80
-	// Target is the score that each scene is given. It is a little higher, so that the joined scenes reach [Limit] too.
-	Target = 81
-)
+// Limit is the lowest score at which a video looks the same. Scores go from 0 to 100, which equal videos have.
+const Limit = 80
 
 // limitDistortion is the distortion that has the score [Limit], in squared steps of 8-bit video.
 const limitDistortion = 0.5

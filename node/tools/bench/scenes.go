@@ -111,7 +111,7 @@ func (b *sceneBench) perScene(ctx context.Context, c sceneCodec) error {
 	}
 	reached, err := visualScore(ctx, b.output, b.film)
 	var megabytes, cpu, found float64
-	for good, bad := c.crf-16, c.crf+8; bad-good > c.step && err == nil; {
+	for good, bad := c.crf-12, c.crf+4; bad-good > c.step && err == nil; {
 		crf, score := math.Round((good+bad)/2/c.step)*c.step, 0.0
 		cmd := exec.CommandContext(ctx, "ffmpeg", strings.Fields(fmt.Sprintf("-nostdin -v error -y -i %s %s -crf %g %s", b.film, c.options, crf, b.output))...)
 		if _, err = timedCommand(cmd); err == nil {
