@@ -19,8 +19,8 @@ func TestProofOfSegmentsSparesDecodingTheFilm(t *testing.T) {
 	const (
 		h264 = "-c:v libx264 -preset superfast -crf 8 -g 30 -sc_threshold 0 "
 		hevc = `"video_codec":"hevc","preset":"superfast","crf":10`
-		hdr  = "-pix_fmt yuv420p10le -color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc -c:v libx265 -preset ultrafast -crf 8 -x265-params " +
-			"log-level=error:keyint=30:master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(10000000,1):max-cll=1000,400"
+		hdr  = "-vf format=yuv420p10le,setparams=color_trc=smpte2084:color_primaries=bt2020:colorspace=bt2020nc -c:v libx265 -preset ultrafast -crf 8 " +
+			"-x265-params log-level=error:keyint=30:master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(10000000,1):max-cll=1000,400"
 	)
 	for name, row := range map[string]struct{ in, args, format, options string }{
 		"HEVC":             {"in.mkv", h264, "mkv", hevc},

@@ -126,7 +126,7 @@ type sceneAim struct {
 // At one CRF, the visual scores of scenes differ far less than mean scores do. So only a close search saves anything.
 var (
 	meanAim   = sceneAim{maxFinals: 3, safety: 0.17, farOff: 0.45}
-	visualAim = sceneAim{maxFinals: 4, safety: 0.1, farOff: 0.12}
+	visualAim = sceneAim{maxFinals: 4, safety: 0.15, farOff: 0.2}
 )
 
 // Next returns the next encode of the current scene. final means that it has the real settings. ok is false if the best of those will do.
@@ -150,7 +150,11 @@ func (s *SceneSearch) Next() (r spec.Request, final, ok bool) {
 	if s.probes != nil {
 		_, usual = s.probes.solve(target, usual)
 	}
-	crf, _ := s.finals.solve(target+s.safety/2*float64(len(s.finals)), usual)
+	known := s.finals
+	if v.Metric == ffmpeg.Visual { // the score of the worst moment is too noisy for a slope
+		known = known[len(known)-1:]
+	}
+	crf, _ := known.solve(target+s.safety/2*float64(len(s.finals)), usual)
 	if best, lower, stuck := s.finals.peak(target); stuck && v.MaxBitrate != 0 {
 		crf = (best + lower) / 2
 	}

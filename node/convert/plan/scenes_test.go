@@ -10,6 +10,7 @@ import (
 	"malla/node/convert/plan/plantest"
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -112,5 +113,31 @@ func TestSceneSearchStaysWithinItsRange(t *testing.T) {
 				t.Errorf("%s: got the CRF %v for scores of %v, want %v", codec, kept, score, limits[i])
 			}
 		}
+	}
+}
+
+// In this model, scenes need similar CRFs, and each score is noisy.
+func TestSceneSearchReachesTheVisualScoreClosely(t *testing.T) {
+	const scenes = 500
+	random := rand.New(rand.NewPCG(1, 2))
+	info, _ := plantest.Feature720(60)
+	search, missed, wasted, encodes := NewSceneSearch(New(spectest.To("mkv", spec.Options{PerScene: spec.On}), info)), 0, 0.0, 0
+	for range scenes {
+		right, halving := 23.5+1.5*random.NormFloat64(), 3+2*random.Float64()
+		kept, keptScore := 0.0, 0.0
+		for r, final, ok := search.Next(); ok; r, final, ok = search.Next() {
+			encodes++
+			if score := 100 / (1 + math.Exp2((r.Video.CRF-right)/halving+0.07*random.NormFloat64())/4); search.Add(r.Video.CRF, score, final) {
+				kept, keptScore = r.Video.CRF, score
+			}
+		}
+		search.Finish(kept)
+		wasted += (right - kept) / scenes
+		if keptScore < visual.Limit {
+			missed++
+		}
+	}
+	if missed > 0 || wasted > 0.6 || encodes > 2.1*scenes {
+		t.Errorf("%d of %d scenes miss the score, and their CRF is %.2f too low, after %d encodes", missed, scenes, wasted, encodes)
 	}
 }
