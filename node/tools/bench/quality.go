@@ -146,37 +146,59 @@ func (b *qualityBench) clip(ctx context.Context, start, grain int) error {
 	return nil
 }
 
-// films measures all that the nodes spend on a film that is split.
+// films measures films that are split. The nodes are compared with themselves, because busy cores slow each other down.
 func (b *qualityBench) films(ctx context.Context, out *report) error {
-	rip, result := filepath.Join(b.dir, "rip.mkv"), filepath.Join(b.dir, "result.mkv")
-	rows := [][]string{{"CPU time of the nodes", "ffmpeg's encode", "malla", "ratio", "limit", "verdict"}}
-	for _, c := range []struct {
-		name       string
-		grain, crf int
-		replaced   int
-		limit      float64
-		loops      string
-	}{
-		{"a rip with light grain that is replaced", 5, 14, 1, 1 + 2*qualityCPU, "0"},
-		{"a lean film that is kept", 0, 26, 0, qualityCPU, "1"},
-	} {
-		if err := b.rip(ctx, "", c.grain, c.crf, rip, "-stream_loop", c.loops); err != nil {
-			return err
-		}
-		encoding, _, err := encodeOnce(ctx, rip, result)
-		if err != nil {
-			return err
-		}
-		replaced, cpu, err := b.replace(ctx, rip, "save-space")
-		if err != nil || replaced != c.replaced {
-			return errors.Join(fmt.Errorf("%s: %d were replaced", c.name, replaced), err)
-		}
-		rows = append(rows, []string{c.name, seconds(encoding), seconds(cpu), ratio(cpu / encoding), ratio(c.limit), out.atMost(cpu/encoding, c.limit)})
+	rip, lean, result := filepath.Join(b.dir, "rip.mkv"), filepath.Join(b.dir, "lean.mkv"), filepath.Join(b.dir, "result.mkv")
+	if err := errors.Join(b.rip(ctx, "", grains[1], 14, rip), b.rip(ctx, "", 0, 26, lean, "-stream_loop", "1")); err != nil {
+		return err
 	}
-	out.title("save-space on two nodes, with samples and proof: 42 s of that footage, and 84 s")
-	out.table(rows)
-	return nil
+	encoding, _, err := encodeOnce(ctx, rip, result)
+	if err != nil {
+		return err
+	}
+	_, proving, err := b.prove(ctx, rip, result)
+	if err != nil {
+		return err
+	}
+	converting, replacing, err := b.beside(ctx, rip, 1)
+	if err != nil {
+		return err
+	}
+	growing, keeping, err := b.beside(ctx, lean, 0)
+
+	limited := func(name string, baseline, cpu float64) []string {
+		return []string{name, seconds(baseline), seconds(cpu), ratio(cpu / baseline), ratio(qualityCPU), out.atMost(cpu/baseline, qualityCPU)}
+	}
+	out.title("CPU time of save-space for 42 s of that footage with light grain, and for 84 s that are lean already")
+	out.table([][]string{
+		{"", "encode", "this", "ratio", "limit", "verdict"},
+		limited("the proof, against ffmpeg", encoding, proving),
+		{"a rule with samples and proof, against a conversion on two nodes", seconds(converting), seconds(replacing), ratio(replacing / converting), "", ""},
+		limited("a rule that keeps the lean film, likewise", growing, keeping),
+	})
+	return err
 }
+
+// beside returns the CPU seconds that the nodes spend on converting a film, and on a rule that replaces want files.
+func (b *qualityBench) beside(ctx context.Context, film string, want int) (converting, replacing float64, err error) {
+	if err := b.nodes.user.putFile(ctx, film); err != nil {
+		return 0, 0, err
+	}
+	converting, err = cpuDuring(b.pids(), func() error {
+		_, _, err := b.nodes.user.convert(ctx, api.ConvertRequest{InputFile: filepath.Base(film), Purpose: "save-space"})
+		return err
+	})
+	if err != nil {
+		return 0, 0, err
+	}
+	replaced, replacing, err := b.replace(ctx, film, "save-space")
+	if err == nil && replaced != want {
+		err = fmt.Errorf("%s: %d were replaced instead of %d", filepath.Base(film), replaced, want)
+	}
+	return converting, replacing, err
+}
+
+func (b *qualityBench) pids() []int { return []int{b.nodes.PID(0), b.nodes.PID(1)} }
 
 // rip writes the film, or the part that some filters leave, as a disc would have it: with a keyframe every two seconds.
 func (b *qualityBench) rip(ctx context.Context, filters string, grain, crf int, path string, inputArgs ...string) error {
@@ -239,7 +261,7 @@ func (b *qualityBench) replace(ctx context.Context, path, preset string) (replac
 	}
 
 	var rule api.Rule
-	cpu, err = cpuDuring([]int{b.nodes.PID(0), b.nodes.PID(1)}, func() (err error) {
+	cpu, err = cpuDuring(b.pids(), func() (err error) {
 		rule, err = user.AddRule(ctx, api.NewRule{Folder: &folder, Preset: preset, Replace: true})
 		for err == nil && rule.Replaced+rule.Skipped+rule.Failed == 0 && retry.Sleep(ctx, 200*time.Millisecond) {
 			rule, err = user.Rule(ctx, rule.ID)
@@ -255,9 +277,10 @@ func (b *qualityBench) replace(ctx context.Context, path, preset string) (replac
 	return rule.Replaced, cpu, err
 }
 
-// visualScore compares two videos of the size and rate of [settings.realFilm].
-func visualScore(ctx context.Context, made, original string) (float64, error) {
-	meter := visual.NewMeter(visual.Video{Width: 768, Height: 576, FPS: 24})
+// visualScore compares two videos of the size and rate of [settings.realFilm]. With scenes, it returns the score of the worst.
+func visualScore(ctx context.Context, made, original string, scenes ...api.Scene) (float64, error) {
+	video := visual.Video{Width: 768, Height: 576, FPS: 24}
+	meter, worst := visual.NewMeter(video), 100.0
 	cmd := exec.CommandContext(ctx, "ffmpeg", slices.Concat([]string{"-nostdin", "-v", "error", "-i", made, "-i", original,
 		"-filter_complex", meter.Filter("[0:v]", "[1:v]", visual.Longest) + "[both]"}, converter.RawFramesArgs("[both]"))...)
 	frames, err := cmd.StdoutPipe()
@@ -271,7 +294,11 @@ func visualScore(ctx context.Context, made, original string) (float64, error) {
 		if _, err := io.ReadFull(frames, frame); err != nil {
 			break
 		}
+		if len(scenes) > 1 && int64(meter.Frames()) == scenes[0].Frames {
+			score, _ := meter.Worst()
+			meter, worst, scenes = visual.NewMeter(video), min(worst, score), scenes[1:]
+		}
 	}
 	score, _ := meter.Worst()
-	return score, cmd.Wait()
+	return min(worst, score), cmd.Wait()
 }

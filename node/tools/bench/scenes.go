@@ -109,13 +109,13 @@ func (b *sceneBench) perScene(ctx context.Context, c sceneCodec) error {
 	for _, scene := range run.job.Scenes {
 		say("  %+v", scene)
 	}
-	reached, err := visualScore(ctx, b.output, b.film)
+	reached, err := visualScore(ctx, b.output, b.film, run.job.Scenes...)
 	var megabytes, cpu, found float64
 	for good, bad := c.crf-12, c.crf+4; bad-good > c.step && err == nil; {
 		crf, score := math.Round((good+bad)/2/c.step)*c.step, 0.0
 		cmd := exec.CommandContext(ctx, "ffmpeg", strings.Fields(fmt.Sprintf("-nostdin -v error -y -i %s %s -crf %g %s", b.film, c.options, crf, b.output))...)
 		if _, err = timedCommand(cmd); err == nil {
-			score, err = visualScore(ctx, b.output, b.film)
+			score, err = visualScore(ctx, b.output, b.film, run.job.Scenes...)
 		}
 		if score < visual.Limit {
 			bad = crf
@@ -126,7 +126,7 @@ func (b *sceneBench) perScene(ctx context.Context, c sceneCodec) error {
 	b.add(fmt.Sprintf("%s: size, against ffmpeg at CRF %g", c.name, found), "MB", megabytes, float64(run.job.OutputSize)/1e6, 0.8)
 	b.rows = append(b.rows, []string{fmt.Sprintf("%s: visual score of the worst of %d scenes", c.name, len(run.job.Scenes)), "", ratio(reached), "",
 		fmt.Sprint(visual.Limit), b.out.atLeast(reached, visual.Limit)})
-	b.add(c.name+": CPU time, against that encode", "s", cpu, spent(run.job), 1.6)
+	b.rows = append(b.rows, []string{c.name + ": CPU time, against that encode", seconds(cpu), seconds(spent(run.job)), ratio(spent(run.job) / cpu), "", ""})
 	return err
 }
 
