@@ -98,6 +98,7 @@ func encodeOfLargeFilm(t *testing.T, inspect func(input string)) (sizes []int64)
 	run.asked = run.plan
 	run.job.Input.Content = &state.Content{Blob: blobs.Blob{Size: largeFilmSize}, Index: m.keep(index)}
 	run.source, run.encoder, run.output = w.sourceOf(m.View(), run), ownEncoder{w}, w.outputOf(run)
+	run.prover = newProver(w, m.View(), run)
 	defer run.source.end()
 	made, err := w.segment(t.Context(), run)
 	if got := string(m.kept[made.content.Blob.Ref]); err != nil || got != "[40-60]" || made.units != 20*720*576 {
