@@ -16,7 +16,9 @@ func (e *Encoder) Prove(ctx context.Context, p ffmpeg.Params, claim proof.Claim,
 }
 
 // ProveSegment compares the output of [Encoder.Segment] with the same input. See [proof.CompareSegment].
-func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (proof.Segment, ffmpeg.Result, error) {
+func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s media.Segment,
+	progress func(ffmpeg.Progress),
+) (proof.Segment, ffmpeg.Result, error) {
 	t.Threads = 1
 	a, err := e.begin(t)
 	if err != nil {

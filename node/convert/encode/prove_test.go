@@ -17,6 +17,7 @@ import (
 func TestProofOfSegmentsSparesDecodingTheFilm(t *testing.T) {
 	suite.Slow(t)
 	const (
+		film = "-f lavfi -i testsrc2=s=160x96:r=24:d=5,gblur=1 -f lavfi -i sine=r=48000:d=5 -c:a ac3 "
 		h264 = "-c:v libx264 -preset superfast -crf 8 -g 30 -sc_threshold 0 "
 		hevc = `"video_codec":"hevc","preset":"superfast","crf":10`
 		hdr  = "-vf format=yuv420p10le,setparams=color_trc=smpte2084:color_primaries=bt2020:colorspace=bt2020nc -c:v libx265 -preset ultrafast -crf 8 " +
@@ -35,7 +36,7 @@ func TestProofOfSegmentsSparesDecodingTheFilm(t *testing.T) {
 			suite.LongExcept(t, "open GOPs")
 			t.Parallel()
 			r, dir, ctx := ffmpegtest.Runner(t), t.TempDir(), t.Context()
-			in := ffmpegtest.Make(t, row.in, strings.Fields("-f lavfi -i testsrc2=s=160x96:r=24:d=5,gblur=1 -f lavfi -i sine=r=48000:d=5 -c:a ac3 "+row.args)...)
+			in := ffmpegtest.Make(t, row.in, strings.Fields(film+row.args)...)
 			e, whole := New(r), requested(t, in, row.format, `{"copy":"never","audio_codec":"copy",`+row.options+`}`)
 			x := ffmpegtest.Index(t, r, in, whole.Info).ForSegments(whole.Info.Container)
 			j := Join{Segments: []media.Segment{{To: 30}, {From: 30, To: 75}, {From: 75, To: len(x.Pictures)}}, Rest: filepath.Join(dir, "rest")}

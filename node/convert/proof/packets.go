@@ -36,7 +36,8 @@ func (l *packetList) read(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params
 	log := &frameLog{}
 	m := r.NewInvocation(p, nil)
 	m.Stderr = log
-	m.Args = slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), input, []string{"-c", "copy", "-copyinkf", "-f", "framehash", "-hash", "murmur3", "file:" + path})
+	m.Args = slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), input,
+		[]string{"-c", "copy", "-copyinkf", "-f", "framehash", "-hash", "murmur3", "file:" + path})
 	run, _, err := r.Run(ctx, m, progress)
 	if err != nil {
 		return run, err

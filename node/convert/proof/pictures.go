@@ -100,7 +100,8 @@ func (c *comparison) pictureArgs(video pair, meter *visual.Meter, frames int) []
 	}
 	if c.Visual {
 		graph := in + "null[in];" + out + "null[out];" + meter.Filter("[out]", "[in]", visual.Longest) + "[scored]"
-		return slices.Concat(ffmpeg.QuietArgs(ffmpeg.VerboseLevel, c.original.Threads), inputs, []string{"-filter_complex", graph}, ffmpeg.RawFramesArgs("[scored]"))
+		return slices.Concat(ffmpeg.QuietArgs(ffmpeg.VerboseLevel, c.original.Threads), inputs,
+			[]string{"-filter_complex", graph}, ffmpeg.RawFramesArgs("[scored]"))
 	}
 
 	back := "scale=out_range=tv,"

@@ -128,7 +128,9 @@ func (p *prover) ask(f Forecast) error {
 }
 
 // comparePart compares an encoded segment or trial with the input, and adds the cost to its report.
-func (p *prover) comparePart(ctx context.Context, task encode.Task, x media.Index, s media.Segment, report *encode.Report, progress func(ffmpeg.Progress)) error {
+func (p *prover) comparePart(ctx context.Context, task encode.Task, x media.Index, s media.Segment, report *encode.Report,
+	progress func(ffmpeg.Progress),
+) error {
 	t := p.t
 	if !p.rule.Visual || (t.task.Kind != state.Segment && !p.isTrial(&t.task)) {
 		return nil

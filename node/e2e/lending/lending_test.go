@@ -272,3 +272,36 @@ func TestLendingGivesEachSceneItsCRF(t *testing.T) {
 		}
 	})
 }
+
+func TestLendingLeavesTheProofOfAReplacementToTheHost(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const picture = "testsrc2=s=160x96:r=10:d=44,gblur=2"
+	film := mediatest.Read(t, ffmpegtest.Make(t, "film.mkv", "-f", "lavfi", "-i", picture, "-preset", "ultrafast", "-qp", "0", "-g", "20"))
+	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Slots = -1 })
+	admin, ctx := m.Node(0).Admin(), t.Context()
+	lend(t, m, admin)
+	e2e.Upload(t, admin, "film.mkv", film)
+	_, err := admin.SavePreset(ctx, api.NewPreset{Name: "scenes", Format: "mkv", Options: []byte(`{"preset": "veryfast", "per_scene": true}`)})
+	check(t, err)
+	rule, err := admin.AddRule(ctx, api.NewRule{Folder: new("/"), Preset: "scenes", Replace: true, AllowConvertOnly: true})
+	check(t, err)
+	nodetest.Eventually(t, "the film is replaced", func() error {
+		if rule, err = admin.Rule(ctx, rule.ID); err != nil || rule.Replaced != 1 {
+			return fmt.Errorf("got %+v, %v", rule, err)
+		}
+		return nil
+	})
+
+	jobs, err := admin.Jobs(ctx, "", 0)
+	check(t, err)
+	job := e2e.WaitJob(t, admin, jobs[0].ID)
+	for _, kind := range []string{"sample", "segment"} {
+		if !slices.ContainsFunc(job.Tasks, func(k api.Task) bool { return k.Kind == kind && k.Node == "node2" }) {
+			t.Errorf("got %+v, want a %s from node2", job.Tasks, kind)
+		}
+	}
+	if lines := m.Node(0).Logged("decoding all of a result"); len(lines) > 0 || job.Score < 80 {
+		t.Errorf("got the score %v after %q, want 80 or more from the segments", job.Score, lines)
+	}
+}

@@ -121,7 +121,8 @@ func checkNothingIsLost(t *testing.T, original, result []byte, filter string) {
 	if bytes.HasPrefix(result, []byte("fLaC")) {
 		return
 	}
-	log := output(t, "ffmpeg -i "+in+" -i "+out+fmt.Sprintf(" -lavfi [0:v]%s,settb=1,setpts=N[a];[1:v]%[1]s,settb=1,setpts=N[b];[a][b]ssim=f=- -an -f null -", filter))
+	graph := fmt.Sprintf("[0:v]%s,settb=1,setpts=N[a];[1:v]%[1]s,settb=1,setpts=N[b];[a][b]ssim=f=-", filter)
+	log := output(t, "ffmpeg -i "+in+" -i "+out+" -lavfi "+graph+" -an -f null -")
 	scores := regexp.MustCompile(`All:(\S+)`).FindAllStringSubmatch(log, -1)
 	for second := range max(1, len(scores)-9) {
 		mean := 0.0

@@ -87,14 +87,14 @@ func (b *qualityBench) clips(ctx context.Context, out *report) error {
 			}
 		}
 	}
-	all, share := len(sceneStarts)*len(grains), float64(b.replaced)/float64(b.shrunk)
+	all, share, cost := len(sceneStarts)*len(grains), float64(b.replaced)/float64(b.shrunk), b.proving/b.encoding
 	out.title("%d clips of real footage at 576p, with no, light and heavy grain", all)
 	out.table([][]string{
 		{"", "", "limit", "verdict"},
 		{fmt.Sprintf("replaced, of %d that save-space makes a fifth smaller", b.shrunk), ratio(share), "0.90", out.atLeast(share, 0.9)},
 		{fmt.Sprintf("replaced, of %d at CRF 34", all), fmt.Sprint(b.poorPassed), "0", out.atMost(float64(b.poorPassed), 0)},
 		{fmt.Sprintf("passed, of %d with a bad second", b.faults), fmt.Sprint(b.faultsPassed), "0", out.atMost(float64(b.faultsPassed), 0)},
-		{"CPU time of the proof, divided by that of ffmpeg's encode", ratio(b.proving / b.encoding), ratio(qualityCPU), out.atMost(b.proving/b.encoding, qualityCPU)},
+		{"CPU time of the proof, divided by that of ffmpeg's encode", ratio(cost), ratio(qualityCPU), out.atMost(cost, qualityCPU)},
 	})
 	return nil
 }
