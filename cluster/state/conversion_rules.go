@@ -36,7 +36,7 @@ type ConversionRule struct {
 	MaxBytes int64      `json:"max_bytes,omitempty"` // of all its versions; 0: no limit
 	Replace  bool       `json:"replace,omitempty"`
 	MinSSIM  float64    `json:"min_ssim,omitempty"` // that a video needs to replace its original
-	Visual   bool       `json:"visual,omitempty"`   // it needs the visual score instead; since [PreserveLevel]
+	Visual   bool       `json:"visual,omitempty"`   // it needs the visual score instead, and MinSSIM is the default; since [PreserveLevel]
 
 	AllowsHelpers bool `json:"allows_helpers,omitempty"` // to convert for it although it replaces; since [FilmLevel]
 
@@ -118,16 +118,10 @@ func (r ConversionRule) WithTarget() ConversionRule {
 	return r
 }
 
-// DefaultMinSSIM is the limit that a replacing rule gets below [PreserveLevel], unless its owner names one.
-const DefaultMinSSIM = 0.98
-
 // answers reports whether an existing rule is what asked asks for. Repeating the request for a rule from below [PreserveLevel]
 // must not add one that replaces the files which it keeps.
 func (r *ConversionRule) answers(asked ConversionRule) bool {
-	if asked.Visual && !r.Visual {
-		asked.MinSSIM = DefaultMinSSIM
-	}
-	return r.request() == asked.request()
+	return r.request() == asked.request() && (asked.Visual || !r.Visual)
 }
 
 // request returns a text that is the same for rules that were asked for in the same way.

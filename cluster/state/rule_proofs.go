@@ -16,8 +16,8 @@ type Seal struct {
 	Frames  int    `json:"frames"`
 	Packets string `json:"packets"`        // hash of the segment's packets
 	Format  string `json:"format"`         // hash of what all segments must have in common
-	First   string `json:"first"`          // checksum of the input's frame at which it begins
-	Next    string `json:"next,omitempty"` // of the input's frame after its end
+	First   string `json:"first"`          // checksum of the input's frames at its start
+	Next    string `json:"next,omitempty"` // and of those after its end
 }
 
 // KeepOriginal ends the job of a replacing rule without an output, because that could not replace its input. It fails with

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func judgingVisually(r *ConversionRule) { r.Replace, r.Visual = true, true }
+func judgingVisually(r *ConversionRule) { r.Replace, r.MinSSIM, r.Visual = true, 0.98, true }
 
 func TestRuleKeepsAnOriginalBeforeItsJobHasAnOutput(t *testing.T) {
 	const why = OriginalKept + "it would grow."
@@ -31,14 +31,24 @@ func TestRuleThatKeepsVersionsCannotKeepAnOriginal(t *testing.T) {
 }
 
 func TestRuleWithTheDefaultSSIMIsNotAddedAgainWithTheVisualScore(t *testing.T) {
-	for limit, want := range map[float64]int{DefaultMinSSIM: 1, 0.99: 2} {
+	for limit, want := range map[float64]int{0.98: 1, 0.99: 2} {
 		st := ruled(t, func(r *ConversionRule) { r.Replace, r.MinSSIM = true, limit })
 		old, _ := st.s.View().Rule("r1")
 		again := old
-		again.ID, again.MinSSIM, again.Visual = "r2", 0, true
+		again.ID, again.MinSSIM, again.Visual = "r2", 0.98, true
 		st.ok(AddRule{again})
 		if all := slices.Collect(st.s.View().RulesOf("u1")); len(all) != want || all[0].Visual || all[0].MinSSIM != limit {
 			t.Errorf("got %d rules after one with %v, the first of which is %+v; want %d", len(all), limit, all[0], want)
 		}
+	}
+}
+
+func TestRuleWithAnSSIMIsAddedBesideOneWithTheVisualScore(t *testing.T) {
+	st := ruled(t, judgingVisually)
+	strict, _ := st.s.View().Rule("r1")
+	strict.ID, strict.Visual = "r2", false
+	st.ok(AddRule{strict})
+	if got, ok := st.s.View().Rule("r2"); !ok || got.Visual {
+		t.Errorf("got %+v, want a rule with the SSIM", got)
 	}
 }

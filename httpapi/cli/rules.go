@@ -230,6 +230,9 @@ func (c RulesShowCmd) Run(env *Env, s *session) error {
 		{"FILES", ruleFiles(r)}, {"PRESET", fmt.Sprintf("%s: %s %s", r.Preset, r.Format, r.Options)}, {"STATUS", r.Status},
 		{"RESULT", ruleResult(r)}, {"CONVERTING", strconv.Itoa(r.Converting)},
 	}
+	if r.MinSSIM != 0 {
+		rows = append(rows, []string{"QUALITY", fmt.Sprintf("an SSIM of %g, instead of the visual score", r.MinSSIM)})
+	}
 	if r.Remaining != nil {
 		rows = append(rows, []string{"REMAINING", previewText(*r.Remaining)})
 	}

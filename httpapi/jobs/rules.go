@@ -14,10 +14,11 @@ import (
 )
 
 const (
-	lowestMinSSIM = 0.9
-	maxCodecs     = 30
-	maxProblems   = 100 // of each kind, in a response
-	retryBatch    = 500 // files per log entry
+	defaultMinSSIM = 0.98
+	lowestMinSSIM  = 0.9
+	maxCodecs      = 30
+	maxProblems    = 100 // of each kind, in a response
+	retryBatch     = 500 // files per log entry
 )
 
 // readRule reads and validates the rule in the request.
@@ -52,10 +53,8 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 		r.Preset = v.StorablePreset(r.Preset)
 	}
 	if r.Replace && r.Preset.Kind == "video" {
+		r.MinSSIM = cmp.Or(ask.MinSSIM, defaultMinSSIM)
 		r.Visual = ask.MinSSIM == 0 && v.Level() >= state.PreserveLevel
-		if !r.Visual {
-			r.MinSSIM = cmp.Or(ask.MinSSIM, state.DefaultMinSSIM)
-		}
 	}
 	if r.Preset.Kind != "video" && (r.NextEpisodes > 0 || r.If.MinHeight > 0 || r.If.MaxHeight > 0) {
 		return r, state.InvalidField("preset", "is for audio, so it takes no videos: choose another")
@@ -101,7 +100,7 @@ func checkRuleFields(ask *api.NewRule) error {
 	case ask.MinSSIM != 0 && !ask.Replace:
 		return state.InvalidField("min_ssim", "works only with replace: leave it out")
 	case ask.MinSSIM != 0 && (ask.MinSSIM < lowestMinSSIM || ask.MinSSIM > 1):
-		return state.InvalidField("min_ssim", "must be from %g to 1, such as %g", lowestMinSSIM, state.DefaultMinSSIM)
+		return state.InvalidField("min_ssim", "must be from %g to 1, such as %g", lowestMinSSIM, defaultMinSSIM)
 	}
 	return nil
 }
@@ -252,7 +251,6 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 			Preset:       r.Preset.DisplayName(),
 			MaxBytes:     r.MaxBytes,
 			Replace:      r.Replace,
-			MinSSIM:      r.MinSSIM,
 			Codecs:       r.If.Codecs,
 			NotCodecs:    r.If.NotCodecs,
 			MinHeight:    r.If.MinHeight,
@@ -264,6 +262,9 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 		},
 		Converting: v.CountRuleFiles(r.ID, state.Converting), Versions: v.CountRuleFiles(r.ID, state.HasVersion), Bytes: v.RuleBytes(r.ID),
 		Failed: v.CountRuleFiles(r.ID, state.ConversionFailed), Skipped: v.CountRuleFiles(r.ID, state.ConversionSkipped), Replaced: r.Replaced, Saved: r.Saved,
+	}
+	if !r.Visual {
+		wire.MinSSIM = r.MinSSIM
 	}
 	playlist, hasPlaylist := v.Playlist(r.Playlist)
 	folder := v.RuleFolder(r)

@@ -113,8 +113,11 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
 			wire.Result = new(tempFileOf(&f))
 		}
+		if j.Replaces && j.OutputSize == 0 { // it has ended early
+			break
+		}
 		wire.SizeReduction = new(0.0)
-		if in := float64(j.Input.Content.Blob.Size); in > 0 && j.OutputSize > 0 {
+		if in := float64(j.Input.Content.Blob.Size); in > 0 {
 			wire.SizeReduction = new(api.Round2(100 * (in - float64(j.OutputSize)) / in))
 		}
 	}

@@ -121,13 +121,14 @@ func (Judge) CheckJob(v *state.View, j *state.Job) error {
 
 // Foresee decides from a part of the work whether the rest is worth doing.
 func (Judge) Foresee(j *state.Job, f worker.Forecast) (objection string) {
-	failed := slices.DeleteFunc(slices.Clone(f.Samples), func(score float64) bool { return score >= visual.Limit })
 	switch in := j.Input.Content.Blob.Size; {
 	case !savesEnough(in, f.Bytes):
-		return kept("the result would have at least %d %% of its size, and may have at most %d %%", 100*f.Bytes/max(1, in), 100-minSavedPercent)
-	case 2*len(failed) > len(f.Samples):
-		return kept("%d of %d samples look different, with visual scores from %.0f instead of %d. Choose a lower CRF",
-			len(failed), len(f.Samples), math.Floor(slices.Min(failed)), visual.Limit)
+		return kept("the result would probably have at least %d %% of its size, and may have at most %d %%", 100*f.Bytes/max(1, in), 100-minSavedPercent)
+	case f.Difference != "":
+		return kept("%s", f.Difference)
+	case 2*len(f.Poor) > f.Samples:
+		return kept("%d of %d samples look different, with visual scores from %.0f instead of %d. Choose a preset with a higher quality",
+			len(f.Poor), f.Samples, math.Floor(slices.Min(f.Poor)), visual.Limit)
 	case f.Score != 0 && f.Score < visual.Limit:
 		return looksDifferent(f.Score, f.WorstAt)
 	}

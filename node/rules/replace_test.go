@@ -73,9 +73,10 @@ func TestReplacingEndsEarlyOnlyWithAReason(t *testing.T) {
 		want string
 	}{
 		{worker.Forecast{}, ""},
-		{worker.Forecast{Bytes: 800, Samples: []float64{70, 79, 80, 95}, Score: 80}, ""},
+		{worker.Forecast{Bytes: 800, Samples: 4, Poor: []float64{40, 50}, Score: 80}, ""},
 		{worker.Forecast{Bytes: 1990}, "at least 199 % of its size"},
-		{worker.Forecast{Samples: []float64{70.9, 79, 79.9, 95}}, "3 of 4 samples look different, with visual scores from 70 "},
+		{worker.Forecast{Samples: 4, Poor: []float64{40.9, 50, 55}}, "3 of 4 samples look different, with visual scores from 40 "},
+		{worker.Forecast{Difference: "it is interlaced"}, "it is interlaced."},
 		{worker.Forecast{Score: 79.9, WorstAt: 125}, "at 2:05, with a visual score of 79 "},
 		{worker.Forecast{Notes: damage.Notes([]damage.Spot{{From: 3, To: 4}})}, "damaged"},
 	} {

@@ -15,7 +15,13 @@ func (e *Encoder) Prove(ctx context.Context, p ffmpeg.Params, claim proof.Claim,
 	return proof.Compare(ctx, e.runner, p, claim, progress)
 }
 
-// ProveSegment compares the output of [Encoder.Segment] with the same input. See [proof.CompareSegment].
+// ProvedFrames returns the frames of the input that [Encoder.ProveSegment] reads for a segment.
+func ProvedFrames(x media.Index, s media.Segment) media.Segment {
+	s.To = min(len(x.Pictures), s.To+proof.Overlap)
+	return s
+}
+
+// ProveSegment compares the output of [Encoder.Segment] with its input. See [proof.CompareSegment].
 func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s media.Segment,
 	progress func(ffmpeg.Progress),
 ) (proof.Segment, ffmpeg.Result, error) {
@@ -25,13 +31,13 @@ func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s med
 		return proof.Segment{}, ffmpeg.Result{}, err
 	}
 	defer os.Remove(a.extractFile())
-	if a, err = a.withExtract(ctx, x, s); err != nil {
+	if a, err = a.withExtract(ctx, x, ProvedFrames(x, s)); err != nil {
 		return proof.Segment{}, ffmpeg.Result{}, err
 	}
 	cut := cutOf(a, x, s)
 	part := proof.Part{
 		Container: partOf(a).container, Codec: a.plan.Video.Codec.ID,
-		InputArgs: cut.input, Retime: cut.retime, Start: cut.start, End: cut.end, Seconds: plan.SecondsOf(x, s),
+		InputArgs: cut.input, Retime: cut.retime, Start: cut.start, Seconds: plan.SecondsOf(x, s),
 	}
 	return proof.CompareSegment(ctx, e.runner, a.Params, part, progress)
 }

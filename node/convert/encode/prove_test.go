@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
@@ -35,38 +37,76 @@ func TestProofOfSegmentsSparesDecodingTheFilm(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			suite.LongExcept(t, "open GOPs")
 			t.Parallel()
-			r, dir, ctx := ffmpegtest.Runner(t), t.TempDir(), t.Context()
 			in := ffmpegtest.Make(t, row.in, strings.Fields(film+row.args)...)
-			e, whole := New(r), requested(t, in, row.format, `{"copy":"never","audio_codec":"copy",`+row.options+`}`)
-			x := ffmpegtest.Index(t, r, in, whole.Info).ForSegments(whole.Info.Container)
-			j := Join{Segments: []media.Segment{{To: 30}, {From: 30, To: 75}, {From: 75, To: len(x.Pictures)}}, Rest: filepath.Join(dir, "rest")}
-			claim, part := proof.Claim{Visual: true}, whole
-			for i, s := range j.Segments {
-				part.Output = filepath.Join(dir, fmt.Sprint("part", i))
-				if _, err := e.Segment(ctx, part, x, s, nil); err != nil {
-					t.Fatal(err, ffmpegtest.Details(err))
-				}
-				found, _, err := e.ProveSegment(ctx, part, x, s, nil)
-				if err != nil || found.Score < visual.Limit || found.Seal.Frames != s.To-s.From {
-					t.Fatalf("got %+v and %v for %+v, want a seal", found, err, s)
-				}
-				j.Parts, claim.Segments = append(j.Parts, part.Output), append(claim.Segments, found)
-			}
-			part.Output = j.Rest
-			if _, err := e.Audio(ctx, part, nil); err != nil {
-				t.Fatal(err)
-			}
-			joined, err := e.Assemble(ctx, whole, x, j, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			var decoded int64
-			claim.Made = joined.Output
-			got, err := e.Prove(ctx, whole.Params, claim, func(now ffmpeg.Progress) { decoded = now.Frame })
-			if err != nil || got.Score < visual.Limit || decoded >= int64(len(x.Pictures)) {
-				t.Errorf("got %+v and %v after %d frames from %+v, want it to pass without all of them", got, err, decoded, claim.Segments)
+			got, decoded := proveInPieces(t, requested(t, in, row.format, `{"copy":"never","audio_codec":"copy",`+row.options+`}`), 30, 50, 75)
+			if got.Score < visual.Limit || decoded >= 120 {
+				t.Errorf("got %+v after %d frames, want it to pass without all of them", got, decoded)
 			}
 		})
+	}
+}
+
+// proveInPieces encodes and compares the segments between some cuts, joins them, and compares the result. decoded is the number of frames
+// that this last step has decoded.
+func proveInPieces(t *testing.T, whole Task, cuts ...int) (_ proof.Evidence, decoded int64) {
+	r, dir, ctx := ffmpegtest.Runner(t), t.TempDir(), t.Context()
+	e, x := New(r), ffmpegtest.Index(t, r, whole.Input, whole.Info).ForSegments(whole.Info.Container)
+	j, claim, part, from := Join{Rest: filepath.Join(dir, "rest")}, proof.Claim{Visual: true}, whole, 0
+	for _, to := range append(cuts, len(x.Pictures)) {
+		s := media.Segment{From: from, To: to}
+		part.Output, from = filepath.Join(dir, fmt.Sprint("part", to)), to
+		if _, err := e.Segment(ctx, part, x, s, nil); err != nil {
+			t.Fatal(err, ffmpegtest.Details(err))
+		}
+		found, _, err := e.ProveSegment(ctx, part, x, s, nil)
+		if err != nil || found.Score < visual.Limit || found.Seal.Frames != s.To-s.From {
+			t.Fatalf("got %+v and %v for %+v, want a seal", found, err, s)
+		}
+		j.Segments, j.Parts, claim.Segments = append(j.Segments, s), append(j.Parts, part.Output), append(claim.Segments, found)
+	}
+	part.Output = j.Rest
+	if _, err := e.Audio(ctx, part, nil); err != nil {
+		t.Fatal(err)
+	}
+	joined, err := e.Assemble(ctx, whole, x, j, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	claim.Made = joined.Output
+	found, err := e.Prove(ctx, whole.Params, claim, func(now ffmpeg.Progress) { decoded = now.Frame })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found, decoded
+}
+
+// Frame 80 is marked as a place to start, but later frames refer to frame 79. The next true keyframe hides that again.
+func TestProofOfSegmentsNoticesAFalseKeyframe(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	stream := mediatest.Read(t, ffmpegtest.Make(t, "a.h264", "-f", "lavfi", "-i", "testsrc2=s=160x96:r=25:d=6,negate=enable='eq(n,80)'",
+		"-force_key_frames", "expr:eq(n,0)+eq(n,50)+eq(n,110)", "-forced-idr", "1", "-c:v", "libx264", "-preset", "veryfast", "-crf", "10",
+		"-x264-params", "ref=3:bframes=0:keyint=4000:min-keyint=2000:scenecut=330:weightp=0"))
+	const intraSlice, recoveryPoint = "\x00\x00\x00\x01\x41\x88", "\x00\x00\x00\x01\x06\x06\x01\x84\x80"
+	marked := mediatest.Write(t, "b.h264", bytes.ReplaceAll(stream, []byte(intraSlice), []byte(recoveryPoint+intraSlice)))
+	in := ffmpegtest.Make(t, "in.mp4", "-r", "25", "-i", marked, "-c", "copy")
+
+	got, decoded := proveInPieces(t, requested(t, in, "mkv", `{"crf":10,"preset":"superfast"}`), 50, 80)
+	if got.Score == 0 || got.Score >= visual.Limit || decoded != 150 {
+		t.Errorf("got %+v after %d frames, want a low score from all of them", got, decoded)
+	}
+}
+
+func TestProofOfASegmentFindsLostInterlacing(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r := ffmpegtest.Runner(t)
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=160x96:r=25:d=1,setfield=tff -flags +ildct -c:v libx264 -preset superfast")...)
+	task := requested(t, in, "mkv", `{"crf":10}`)
+	task.Output = ffmpegtest.Make(t, "part.mp4", strings.Fields("-i "+in+" -vf setfield=prog -c:v libx264 -preset superfast -crf 10")...)
+	found, _, err := New(r).ProveSegment(t.Context(), task, ffmpegtest.Index(t, r, in, task.Info), media.Segment{To: 25}, nil)
+	if err != nil || !strings.Contains(found.Difference, "interlaced") || found.Seal != (proof.Seal{}) {
+		t.Errorf("got %+v and %v, want the difference and no seal", found, err)
 	}
 }

@@ -69,7 +69,7 @@ var (
 	ScenesBelowTarget  = loss("scenes_below_target", "Scenes below the target quality: {missed} of {all}. They begin at {times}.")
 	CeilingLowersScore = loss("ceiling_lowers_score", "The video misses the target quality. For more, raise the highest bit rate.")
 	OneCRF             = fact("one_crf", "The video could not be cut into scenes, so all of it has one CRF.")
-	CRFLowered         = fact("crf_lowered", "Some of the video was encoded again at a lower CRF, to look like the original.")
+	CRFLowered         = fact("crf_lowered", "Some of the video got a lower CRF, to look like the original.")
 	BitrateExceeded    = loss("bitrate_exceeded", "The video needs more than the highest bit rate of {rate} kbit/s, first at {at} s. Choose a lower resolution or quality.")
 	ParamsIgnored      = fact("params_ignored", "The release of {encoder} on a node does not know these parameters, and ignored them: {names}. A newer FFmpeg may have them.")
 )

@@ -51,7 +51,7 @@ func ShareOf(x media.Index, part media.Segment) float64 {
 }
 
 // LeastBytes returns the size that the video of a result is unlikely to stay below, from its samples and its finished segments.
-func LeastBytes(samples, segments []Trial) int64 {
+func (s Sampler) LeastBytes(samples, segments []Trial) int64 {
 	const bias = 0.05 // by which short encodes may be too large
 	done := sumOf(segments)
 	if len(samples) < 2 {
@@ -60,11 +60,13 @@ func LeastBytes(samples, segments []Trial) int64 {
 
 	sum, n, squares := sumOf(samples), float64(len(samples)), 0.0
 	whole := float64(sum.Bytes) / sum.Share
-	for _, s := range samples {
-		squares += math.Pow(float64(s.Bytes)-whole*s.Share, 2)
+	for _, t := range samples {
+		squares += math.Pow(float64(t.Bytes)-whole*t.Share, 2)
 	}
 	standardError := math.Sqrt(squares*n/(n-1)) / sum.Share
-	return done.Bytes + int64(max(0, 1-done.Share)*max(0, (1-bias)*whole-standardError))
+	// Samples of a lecture may all show slides. They say nothing about the few scenes that have most of the bytes.
+	represented := min(1, sum.Share/(n*s.share))
+	return done.Bytes + int64(max(0, represented-done.Share)*max(0, (1-bias)*whole-standardError))
 }
 
 func sumOf(trials []Trial) (sum Trial) {
@@ -81,11 +83,20 @@ type Rescue struct {
 	tries int
 }
 
+// AsStart returns the rescue of a sample as that of a segment, which has not been encoded yet.
+func (r Rescue) AsStart() Rescue {
+	r.tries = 0
+	return r
+}
+
 // Lower records the visual score of an encode at a CRF. It reports whether another one should reach the limit.
 func (r *Rescue) Lower(v Video, crf, score float64) bool {
 	const mostTries, safety = 2, 0.3 // safety is in halvings of the distortion
 	scale := v.crfScale()
-	if r.tries == 0 {
+	if v.inScenes {
+		scale.least = scale.leastInScene
+	}
+	if r.floor == 0 {
 		r.floor = max(scale.least, crf-scale.mostLowered)
 	}
 	enough := crf - scale.visualHalving*(visual.Fidelity(visual.Limit)-visual.Fidelity(score))

@@ -14,14 +14,15 @@ func TestTrialsPredictWhatTheResultHasAtLeast(t *testing.T) {
 		samples, segments []Trial
 		least, most       int64
 	}{
-		"nothing is known":                {},
-		"one sample says nothing":         {samples: even[:1]},
-		"segments count as they are":      {segments: []Trial{{0.1, 300}}, least: 300, most: 300},
-		"samples that agree are believed": {samples: even, least: 940, most: 960},
-		"samples that disagree are not":   {samples: []Trial{{0.01, 1}, {0.01, 1}, {0.01, 37}, {0.01, 1}}, most: 100},
-		"segments replace the forecast":   {samples: even, segments: []Trial{{0.5, 100}, {0.4, 80}}, least: 270, most: 280},
+		"nothing is known":                  {},
+		"one sample says nothing":           {samples: even[:1]},
+		"segments count as they are":        {segments: []Trial{{0.1, 300}}, least: 300, most: 300},
+		"samples that agree are believed":   {samples: even, least: 940, most: 960},
+		"samples that disagree are not":     {samples: []Trial{{0.01, 1}, {0.01, 1}, {0.01, 37}, {0.01, 1}}, most: 100},
+		"samples of still pictures are not": {samples: []Trial{{0.0001, 5}, {0.0001, 5}, {0.0001, 5}}, most: 500},
+		"segments replace the forecast":     {samples: even, segments: []Trial{{0.5, 100}, {0.4, 80}}, least: 270, most: 280},
 	} {
-		if got := LeastBytes(row.samples, row.segments); got < row.least || got > row.most {
+		if got := (Sampler{share: 0.01}).LeastBytes(row.samples, row.segments); got < row.least || got > row.most {
 			t.Errorf("%s: got %d, want %d to %d", name, got, row.least, row.most)
 		}
 	}

@@ -16,8 +16,7 @@ type frameLog struct {
 	tag     string // the name of one that a frame of the original has
 	partial []byte // line without its end
 
-	seeks       bool   // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
-	first, next string // see [Seal]
+	seeks bool // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
 }
 
 // frames describes the frames of one video.
@@ -26,6 +25,9 @@ type frames struct {
 	fields   []byte    // progressive, or the field that comes first
 	traits   map[string]string
 	sideData map[string]bool // kinds
+
+	most int  // frames that are described; 0: all
+	full bool // a further one has begun
 }
 
 const (
@@ -40,7 +42,6 @@ const (
 
 var (
 	infoLine   = regexp.MustCompile(`^\[(?:showinfo@)?(original|result) @ \w+\] \[(?:info|warning)\] +(.*)`)
-	edgeLine   = regexp.MustCompile(`^\[(?:showinfo@)?(first|next) @ \w+\] \[info\] n:.* checksum:([0-9A-F]{8}) `)
 	frameText  = regexp.MustCompile(`^n: *\d+ pts: *(-?\d{1,15}) .* fmt:(\w+) .*sar:(\S+) s:(\w+) i:([PTB]) `)
 	colourText = regexp.MustCompile(`color_space:(\S+) color_primaries:(\S+) color_trc:(\S+)`)
 	sideText   = regexp.MustCompile(`^side data - ([^:(]{1,80})`)
@@ -77,10 +78,6 @@ func (l *frameLog) read(line string) {
 		l.in.read(m[2])
 	} else if m != nil {
 		l.out.read(m[2])
-	} else if m := edgeLine.FindStringSubmatch(line); m != nil && m[1] == "first" {
-		l.first = m[2]
-	} else if m != nil {
-		l.next = m[2]
 	} else if m := scoreLine.FindStringSubmatch(line); m != nil {
 		score, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
 		l.scores = append(l.scores, score)
@@ -96,7 +93,12 @@ func (f *frames) read(text string) {
 	if f.traits == nil {
 		f.traits, f.sideData = map[string]string{}, map[string]bool{}
 	}
-	if m := frameText.FindStringSubmatch(text); m != nil {
+	m := frameText.FindStringSubmatch(text)
+	f.full = f.full || (m != nil && f.most != 0 && len(f.times) == f.most)
+	if f.full {
+		return
+	}
+	if m != nil {
 		micros, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
 		f.times, f.fields = append(f.times, micros/1e6), append(f.fields, m[5][0])
 		f.note(m[2:], pixelFormat, pixelShape, frameSize)

@@ -89,18 +89,18 @@ func (l *packetList) add(line string) {
 		l.firstBytes = n[sizeField]
 	}
 	l.times = append(l.times, float64(n[ptsField])*l.tick)
-	if len(l.hashes) == len(l.cuts) {
-		return
-	}
 
 	if l.run == nil {
 		l.run = sha256.New()
 	}
 	l.run.Write([]byte(strings.TrimSpace(fields[hashField])))
-	if len(l.times)-l.covered == l.cuts[len(l.hashes)] {
-		l.hashes, l.covered, l.run = append(l.hashes, shortHash(l.run.Sum(nil))), len(l.times), nil
+	if len(l.hashes) < len(l.cuts) && len(l.times)-l.covered == l.cuts[len(l.hashes)] {
+		l.hashes, l.covered, l.run = append(l.hashes, l.lastRun()), len(l.times), nil
 	}
 }
+
+// lastRun returns the hash of the packets after the complete runs. There must be some.
+func (l *packetList) lastRun() string { return shortHash(l.run.Sum(nil)) }
 
 // matchesCuts reports whether the runs are complete, and have all packets.
 func (l *packetList) matchesCuts() bool {

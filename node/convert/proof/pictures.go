@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,19 +139,39 @@ func (l *frameLog) compare(measured int) error {
 		if math.Abs(at-in.times[0]-(out.times[i]-out.times[0])) > maxJitter {
 			return differs("the frame at %.1f s has another time in the result", at-in.times[0])
 		}
-		if in.fields[i] != progressive && in.fields[i] != out.fields[i] {
-			return differs("it is interlaced, and the result is not, or in another order")
-		}
+	}
+	if err := l.lostInFrames(); err != nil {
+		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(in.traits)) {
-		if was, is := in.traits[name], out.traits[name]; was == changing {
-			return differs("its %s changes midway", name)
-		} else if !keeps(name, was, is) {
+		if was, is := in.traits[name], out.traits[name]; !keeps(name, was, is) {
 			return differs("its %s is %s, and that of the result %s", name, quoted(was), quoted(is))
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(in.sideData)) {
-		if !out.sideData[name] {
+	return l.lostSideData(func(string) bool { return true })
+}
+
+// ofEachFrame matches the side data that no container can give to frames.
+var ofEachFrame = regexp.MustCompile(`(?i)closed captions|dynamic|dolby vision|^of the camera`)
+
+// lostInFrames is the part of [frameLog.compare] on which the result's container has no effect. Both videos must have as many frames.
+func (l *frameLog) lostInFrames() error {
+	for i, field := range l.in.fields {
+		if field != progressive && field != l.out.fields[i] {
+			return differs("it is interlaced, and the result is not, or in another order")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.in.traits)) {
+		if l.in.traits[name] == changing {
+			return differs("its %s changes midway", name)
+		}
+	}
+	return l.lostSideData(ofEachFrame.MatchString)
+}
+
+func (l *frameLog) lostSideData(counts func(name string) bool) error {
+	for _, name := range slices.Sorted(maps.Keys(l.in.sideData)) {
+		if !l.out.sideData[name] && counts(name) {
 			return differs("the frames of the result lack the data %s", quoted(name))
 		}
 	}

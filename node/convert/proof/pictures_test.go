@@ -75,7 +75,7 @@ func TestProofDecodesOnlyTheStartOfSealedSegments(t *testing.T) {
 	}
 	parts := []string{part(0, ""), part(half, "")}
 	var sealed []Segment
-	for i, frames := range []Part{{End: half}, {Start: half}} {
+	for i, frames := range []Part{{}, {Start: half}} {
 		frames.Container, frames.Codec = media.MOV, "h264"
 		found, _, err := CompareSegment(t.Context(), r, ffmpeg.Params{Input: in, Output: parts[i], Info: info}.OrDefaults(), frames, nil)
 		if err != nil || found.Score < visual.Limit || found.Seal.Frames != half {

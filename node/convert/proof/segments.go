@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"hash"
+	"hash/crc32"
 	"slices"
 	"strconv"
 
@@ -17,64 +20,75 @@ import (
 // result consists of the sealed segments, and that they cover the original. If anything is missing for that, it decodes
 // both files.
 
+// Overlap is how many frames after its end are decoded for a segment.
+//
+// A file may call a frame a keyframe although later frames refer to earlier ones. Decoding from there gives wrong pictures
+// without an error, for the encoder and the comparison alike. The segment before has the true ones. It takes a run of frames to
+// see that, because the keyframe itself is right.
+const Overlap = 32
+
 // A Seal says that nothing but the pixels differs between a segment and its frames of the original.
 type Seal struct {
 	Frames  int
 	Packets string // hash of the segment's packets
 	Format  string // hash of its codec header, and of the traits of both videos
 
-	// Checksums of the original's frame at which the segment begins, and of the one after its end, if there is one. They show
-	// that decoding from a keyframe has given the same picture as decoding up to it.
-	First, Next string
+	First, Next string // checksums of the original's [Overlap] frames from the segment's start, and from its end; "" if there are none
 }
 
 // A Segment is the result of comparing one.
 type Segment struct {
-	Score    float64 // the visual score; 0: the frames do not match
-	WorstAt  float64 // seconds from its start
-	Seal     Seal    // zero if something else differs, or is in doubt
-	KeyBytes int64   // of its first frame
+	Score      float64 // the visual score; 0: the frames do not match
+	WorstAt    float64 // seconds from its start
+	Difference string  // as in [Evidence], if joining cannot mend it
+	Seal       Seal    // zero if something else differs, or is in doubt
+	KeyBytes   int64   // of its first frame
 }
 
-// A Part describes the file of a segment, and selects the frames of the original that it was made from.
+// A Part describes the file of a segment, and finds the frames of the original that it was made from.
 type Part struct {
 	Container media.Container
 	Codec     string
 
-	InputArgs  []string
-	Retime     string // filters that end with a comma; may be empty
-	Start, End int64  // times of the frames after those filters; End is exclusive, and 0 for the end of the video
-	Seconds    float64
+	InputArgs []string
+	Retime    string // filters that end with a comma; may be empty
+	Start     int64  // time of the first frame after those filters
+	Seconds   float64
 }
 
 // CompareSegment compares the video in p.Output with its frames of p.Input. It returns an error only if another attempt may succeed.
 func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at Part, progress func(ffmpeg.Progress)) (Segment, ffmpeg.Result, error) {
-	source := p.Info.Main()
-	meter, log := meterFor(source), &frameLog{seeks: true}
-	guard := ffmpeg.OwnGuardArgs(at.Container, ffmpeg.DemuxerList, string(ffmpeg.NUT))
+	made := append(ffmpeg.OwnGuardArgs(at.Container, ffmpeg.DemuxerList, string(ffmpeg.NUT)), "-i", "file:"+p.Output)
+	var own packetList
+	listing, err := own.read(ctx, r, p, slices.Concat(made, []string{"-map", "0:v:0"}, withHeaders(at.Codec)), nil)
+	if err != nil || len(own.times) == 0 {
+		return Segment{}, listing, unlessUnreadable(err)
+	}
+
+	source, count := p.Info.Main(), len(own.times)
+	pairs, log := &segmentPairs{meter: meterFor(source), count: count}, &frameLog{seeks: true, in: frames{most: count}}
+	plain := ffmpeg.PlainColorFilter(source)
+	graph := fmt.Sprintf("[0:%d]metadata@tags=print,%strim=start_pts=%d,trim=end_frame=%d,%s,%snull[in];[1:v:0]%s,%snull[out];%s[scored]",
+		source.Index, at.Retime, at.Start, count+Overlap, logged("original"), plain, logged("result"), plain, pairs.meter.Filter("[out]", "[in]", visual.Longest))
 	m := r.NewInvocation(p, nil)
-	m.Stderr, m.Duration, m.Frames = log, at.Seconds, rawFrames(meter)
+	m.Stderr, m.Duration, m.Frames = log, at.Seconds, rawFrames(pairs.meter)
+	m.Frames.Take = pairs.add
 	m.Args = slices.Concat(ffmpeg.QuietArgs(ffmpeg.VerboseLevel, 1), []string{"-filter_complex_threads", "1"}, r.PlainMatrixArgs(source),
 		[]string{"-threads", "1"}, at.InputArgs, p.GuardArgs(), []string{"-i", p.Source()},
-		[]string{"-threads", "1"}, guard, []string{"-i", "file:" + p.Output},
-		[]string{"-filter_complex", at.graph(source, meter)}, ffmpeg.RawFramesArgs("[scored]"))
+		[]string{"-threads", "1"}, made, []string{"-filter_complex", graph}, ffmpeg.RawFramesArgs("[scored]"))
 	run, _, err := r.Run(ctx, m, progress)
-	if err != nil || meter.Frames() != len(log.in.times) || meter.Frames() != len(log.out.times) || meter.Frames() == 0 {
+	run.CPU += listing.CPU
+	if err != nil || pairs.meter.Frames() != count || len(log.in.times) != count || len(log.out.times) != count {
 		return Segment{}, run, unlessUnreadable(err)
 	}
-	score, frame := meter.Worst()
-	found := Segment{Score: score, WorstAt: log.in.times[frame] - log.in.times[0]}
 
-	own := packetList{cuts: []int{meter.Frames()}}
-	listing, err := own.read(ctx, r, p, slices.Concat(guard, []string{"-i", "file:" + p.Output, "-map", "0:v:0"}, withHeaders(at.Codec)), progress)
-	run.CPU += listing.CPU
-	if err != nil {
-		return found, run, unlessUnreadable(err)
-	}
-	found.KeyBytes = own.firstBytes
-	if log.findings() == nil && log.compare(meter.Frames()) == nil && log.first != "" && own.matchesCuts() {
+	score, frame := pairs.meter.Worst()
+	found := Segment{Score: score, WorstAt: log.in.times[frame] - log.in.times[0], KeyBytes: own.firstBytes}
+	if lost := log.lostInFrames(); lost != nil {
+		found.Difference = lost.Error()
+	} else if log.findings() == nil && log.compare(count) == nil && !own.doubtful {
 		format := sha256.Sum256(fmt.Append(ffmpeg.CodecHeader(p.Output), log.in.traits, log.out.traits))
-		found.Seal = Seal{Frames: meter.Frames(), Packets: own.hashes[0], Format: shortHash(format[:]), First: log.first, Next: log.next}
+		found.Seal = Seal{Frames: count, Packets: own.lastRun(), Format: shortHash(format[:]), First: checksum(pairs.first), Next: checksum(pairs.next)}
 	}
 	return found, run, nil
 }
@@ -86,21 +100,36 @@ func unlessUnreadable(err error) error {
 	return err
 }
 
-// graph returns the filters that log the frames of the range, those at its edges and those of the segment, and pair them for a meter.
-func (at Part) graph(source media.Stream, meter *visual.Meter) string {
-	from := func(start int64) string { return "trim=start_pts=" + strconv.FormatInt(start, 10) }
-	edge := func(name string, start int64) string {
-		return fmt.Sprintf("[%s]%s,trim=end_frame=1,showinfo@%[1]s,nullsink;", name, from(start))
+// segmentPairs measures the frames of a segment, and sums up those of the original at both of its ends.
+type segmentPairs struct {
+	meter       *visual.Meter
+	count, seen int
+	first, next hash.Hash // nil without frames
+}
+
+func (s *segmentPairs) add(frame []byte) {
+	sum := func(into *hash.Hash) {
+		if *into == nil {
+			*into = crc32.NewIEEE()
+		}
+		s.meter.WriteOriginal(*into, frame)
 	}
-	plain := ffmpeg.PlainColorFilter(source)
-	branches, edges, trim := "split[first][all];", edge("first", at.Start), from(at.Start)
-	if at.End != 0 {
-		branches, edges = "split=3[first][next][all];", edges+edge("next", at.End)
-		trim += ":end_pts=" + strconv.FormatInt(at.End, 10)
+	if s.seen < Overlap {
+		sum(&s.first)
 	}
-	return fmt.Sprintf("[0:%d]metadata@tags=print,%s%s%s", source.Index, at.Retime, branches, edges) +
-		fmt.Sprintf("[all]%s,%s,%snull[in];[1:v:0]%s,%[3]snull[out];", trim, logged("original"), plain, logged("result")) +
-		meter.Filter("[out]", "[in]", visual.Longest) + "[scored]"
+	if s.seen < s.count {
+		s.meter.Add(frame)
+	} else {
+		sum(&s.next)
+	}
+	s.seen++
+}
+
+func checksum(h hash.Hash) string {
+	if h == nil {
+		return ""
+	}
+	return hex.EncodeToString(h.Sum(nil))
 }
 
 // headFrames is how many frames are decoded of a result whose segments are sealed. They show what its container does to all frames.

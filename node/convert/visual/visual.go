@@ -10,6 +10,7 @@ package visual
 import (
 	"cmp"
 	"fmt"
+	"hash"
 	"math"
 )
 
@@ -90,6 +91,14 @@ func (m *Meter) Filter(made, source string, end End) string {
 
 // FrameBytes returns the size of a frame for [Meter.Add].
 func (m *Meter) FrameBytes() int { return m.planes[0].bytes() + 2*m.planes[1].bytes() }
+
+// WriteOriginal writes the original's half of a frame for [Meter.Add].
+func (m *Meter) WriteOriginal(to hash.Hash, frame []byte) {
+	for _, p := range m.planes {
+		to.Write(frame[:p.bytes()/2])
+		frame = frame[p.bytes():]
+	}
+}
 
 // Frames returns the number of frames that were added.
 func (m *Meter) Frames() int { return m.frames }

@@ -61,7 +61,7 @@ func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, s
 // needs the whole input anyway. If anything else was read, the error is [input.ErrHole].
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
 	blob := t.job.Input.Content.Blob
-	needs := t.plan.Timeline(index).SegmentSpans(seg)
+	needs := t.plan.Timeline(index).SegmentSpans(t.prover.framesRead(index, seg))
 	needsAll := blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size})
 	shared := t.plan.Video.BurnsEmbeddedText() || w.inputs.kept(t.job.ID)
 	hasAll := needsAll || shared || t.source.isServed(ctx)

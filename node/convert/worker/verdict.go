@@ -1,9 +1,11 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"malla/cluster/state"
@@ -12,6 +14,7 @@ import (
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/proof"
+	"malla/node/convert/visual"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -30,9 +33,12 @@ type Judge interface {
 type Forecast struct {
 	Bytes   int64       // that it will have at least
 	Notes   []note.Note // that it will have besides those of the job
-	Samples []float64   // their visual scores
-	Score   float64     // of a segment that no further encode will improve; 0: none
-	WorstAt float64     // the second of the film that has this score
+	Samples int
+	Poor    []float64 // the visual scores of those that no lower CRF would mend
+
+	Difference string  // that a segment or a sample has; see [proof.Evidence]
+	Score      float64 // of a segment that no further encode will improve; 0: none
+	WorstAt    float64 // the second of the film that has this score
 }
 
 // A Result is the output of a job that may replace its input.
@@ -90,7 +96,8 @@ func (p *prover) trial(ctx context.Context) (taskOutput, error) {
 	return made, err
 }
 
-// foresee returns an [objection] if the job's finished tasks show that encoding more is of no use.
+// foresee returns an [objection] if the job's finished tasks show that encoding more is of no use. If most samples need a
+// lower CRF, the attempt begins with that.
 func (p *prover) foresee() error {
 	t := p.t
 	if !p.rule.Visual || (t.task.Kind != state.Segment && t.task.Kind != state.Convert) {
@@ -99,6 +106,7 @@ func (p *prover) foresee() error {
 	var f Forecast
 	var samples, segments []plan.Trial
 	var spots []damage.Spot
+	var tried []*state.Task
 	for k := range p.w.cfg.State.View().TasksOf(t.job.ID) {
 		switch {
 		case k.State != state.Finished:
@@ -108,7 +116,7 @@ func (p *prover) foresee() error {
 		case k.Proof == nil:
 		case k.Kind == state.Sample:
 			samples = append(samples, plan.Trial{Share: k.Proof.Share, Bytes: k.Measured.Bytes})
-			f.Samples = append(f.Samples, k.Proof.Score)
+			tried = append(tried, k)
 		default:
 			segments = append(segments, plan.Trial{Share: k.Proof.Share, Bytes: k.Measured.Bytes})
 		}
@@ -116,7 +124,20 @@ func (p *prover) foresee() error {
 			spots = append(spots, damage.Spot(spot))
 		}
 	}
-	f.Bytes, f.Notes = f.Bytes+plan.LeastBytes(samples, segments), damage.Notes(spots)
+	f.Bytes += t.asked.Sampler().LeastBytes(samples, segments)
+	f.Notes, f.Samples = damage.Notes(spots), len(tried)
+
+	slices.SortFunc(tried, func(a, b *state.Task) int { return cmp.Compare(a.Proof.Score, b.Proof.Score) })
+	for i, k := range tried {
+		var rescue plan.Rescue
+		switch {
+		case k.Proof.Score >= visual.Limit:
+		case !rescue.Lower(t.asked.Video, k.Measured.CRF, k.Proof.Score):
+			f.Poor = append(f.Poor, k.Proof.Score)
+		case i == len(tried)/2 && !t.asked.Video.PerScene:
+			p.rescue = rescue.AsStart()
+		}
+	}
 	return p.ask(f)
 }
 
@@ -125,6 +146,14 @@ func (p *prover) ask(f Forecast) error {
 		return objection(why)
 	}
 	return nil
+}
+
+// framesRead returns the frames of the input that an attempt needs for a segment.
+func (p *prover) framesRead(x media.Index, s media.Segment) media.Segment {
+	if p.rule.Visual {
+		return encode.ProvedFrames(x, s)
+	}
+	return s
 }
 
 // comparePart compares an encoded segment or trial with the input, and adds the cost to its report.
@@ -143,6 +172,9 @@ func (p *prover) comparePart(ctx context.Context, task encode.Task, x media.Inde
 	p.part = nil
 	if found.Score != 0 {
 		p.part = &state.Proof{Score: found.Score, At: found.WorstAt, Share: plan.ShareOf(x, s), Seal: state.Seal(found.Seal)}
+	}
+	if found.Difference != "" {
+		return p.ask(Forecast{Difference: found.Difference})
 	}
 	return err
 }

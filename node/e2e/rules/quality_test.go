@@ -71,7 +71,7 @@ func TestReplacingGivesUpEarly(t *testing.T) {
 		splitRule
 		reason string
 	}{
-		"lean":    {splitRule{seconds: 60, source: "-c:v libx264 -preset veryfast -crf 35 -g 50", options: `"crf": 12`}, "would have at least"},
+		"lean":    {splitRule{seconds: 60, source: "-c:v libx264 -preset veryfast -crf 35 -g 50", options: `"crf": 12`}, "would probably have at least"},
 		"poor":    {splitRule{seconds: 60, source: "-vf noise=c0s=60,gblur=2" + wasteful, options: `"crf": 34`}, "samples look different"},
 		"spoiled": {splitRule{seconds: 30, source: wasteful, options: `"crf": 12`, spoil: brighter(4)}, "looks different at"},
 	} {
@@ -82,10 +82,34 @@ func TestReplacingGivesUpEarly(t *testing.T) {
 			if rule.Replaced != 0 || !strings.Contains(rule.Problems[0].Reason, row.reason) {
 				t.Fatalf("got %+v, want the reason %q", rule, row.reason)
 			}
-			if job.Segments == job.SegmentsDone || row.spoil == "" && job.SegmentsDone > 0 || wholeProofs != 0 || *job.SizeReduction != 0 {
+			if job.Segments == job.SegmentsDone || row.spoil == "" && job.SegmentsDone > 0 || wholeProofs != 0 || job.SizeReduction != nil {
 				t.Errorf("got %+v and %d decodings of the whole film, want it ended early", job, wholeProofs)
 			}
 		})
+	}
+}
+
+func TestReplacingBeginsAtTheCRFThatSamplesNeed(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const brighterAt12 = `if [[ $* == *"-crf 12 "* ]]; then
+		echo >>$once
+		(( $(wc -l <$once) <= 4 )) || exit 1
+		set -- "${@/#trim=/lutyuv=y=val+1,trim=}"
+	fi`
+	rule, job, _ := splitRule{seconds: 60, source: wasteful, options: `"crf": 12`, spoil: brighterAt12}.run(t)
+	if rule.Replaced != 1 || job.CRF >= 12 || job.Attempt != 1 {
+		t.Errorf("got %+v after %+v, want it replaced, and only the four samples encoded at CRF 12", rule, job)
+	}
+}
+
+func TestReplacingTakesALectureWhoseSamplesShowOnlySlides(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const slides = "-vf noise=c0s=40:c0f=t:enable='between(t,12,16)',drawbox=c=gray:t=fill:enable='not(between(t,12,16))' -c:v libx264 -qp 0 -g 20"
+	rule, _, _ := splitRule{seconds: 60, source: slides, options: `"crf": 12`}.run(t)
+	if rule.Replaced != 1 {
+		t.Errorf("got %+v, want it replaced", rule)
 	}
 }
 

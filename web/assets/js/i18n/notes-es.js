@@ -54,7 +54,7 @@ export const notes = {
   scenes_below_target: 'Escenas por debajo de la calidad objetivo: {missed} de {all}. Empiezan en {times}.',
   ceiling_lowers_score: 'El vídeo no alcanza la calidad objetivo. Para subirla, aumenta la tasa de bits máxima.',
   one_crf: 'El vídeo no se pudo cortar en escenas, así que todo él tiene un solo CRF.',
-  crf_lowered: 'Parte del vídeo se volvió a codificar con un CRF menor, para que se vea como el original.',
+  crf_lowered: 'Parte del vídeo se codificó con un CRF menor, para que se vea como el original.',
   bitrate_exceeded: 'El vídeo supera la tasa de bits máxima de {rate} kbit/s, por primera vez a los {at} s. Elige menos resolución o calidad.',
   params_ignored: 'La versión de {encoder} de un nodo no conoce estos parámetros y los ignoró: {names}. Un FFmpeg más reciente puede tenerlos.',
   now_lossy: '{track} no tenía pérdidas ({from}) y ahora sí ({to}).',
