@@ -25,7 +25,8 @@ func encoded(t *testing.T, name, args string) string {
 func TestProofNoticesABadSecondAndToleratesGrain(t *testing.T) {
 	suite.Slow(t)
 	const second = ":enable='between(n,48,71)'"
-	const hdr = ",format=yuv420p10le,setparams=color_trc=smpte2084:color_primaries=bt2020:colorspace=bt2020nc"
+	const hdr = ",format=yuv420p10le,setparams=color_trc=smpte2084:color_primaries=bt2020:colorspace=bt2020nc " +
+		"-color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc" // versions of FFmpeg follow one or the other
 	r := ffmpegtest.Runner(t)
 	for name, row := range map[string]struct {
 		grain            int
@@ -49,8 +50,8 @@ func TestProofNoticesABadSecondAndToleratesGrain(t *testing.T) {
 			suite.LongExcept(t, "heavy_grain", "CRF_34", "black", "frozen", "shifted", "blocky")
 			t.Parallel()
 			in := encoded(t, "in.mkv", fmt.Sprintf("%s,noise=c0s=%d:c0f=t%s -c:v libx264 -preset ultrafast -qp 4", footage, row.grain, row.format))
-			out := encoded(t, "out.mkv", fmt.Sprintf("-i %s -filter_complex %s -c:v libx264 -preset faster -crf %d",
-				in, cmp.Or(row.fault, "null"), cmp.Or(row.crf, 16)))
+			out := encoded(t, "out.mkv", fmt.Sprintf("-i %s -filter_complex %s%s -c:v libx264 -preset faster -crf %d",
+				in, cmp.Or(row.fault, "null"), row.format, cmp.Or(row.crf, 16)))
 			files, claim := ffmpeg.Params{Input: in, Output: out, Info: ffmpegtest.Probe(t, r, in)}, Claim{Made: ffmpegtest.Probe(t, r, out), Visual: true}
 			if got := files.Info.Main().Color.HDR(); got != (row.format == hdr) {
 				t.Fatalf("the original has HDR: %v", got)
