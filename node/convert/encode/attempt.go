@@ -42,7 +42,8 @@ type attempt struct {
 
 	room       int64 // see [attempt.indexRoom]
 	part       plan.Part
-	roughStart float64 // seconds of an MPEG stream that are skipped by seeking; the plan's From counts after them
+	shown      []float64 // when each frame of a segment begins, and when the last ends, in seconds; nil if that is unknown
+	roughStart float64   // seconds of an MPEG stream that are skipped by seeking; the plan's From counts after them
 }
 
 func newAttempt(t Task) attempt {

@@ -3,6 +3,7 @@ package encode
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -108,5 +109,52 @@ func TestProofOfASegmentFindsLostInterlacing(t *testing.T) {
 	found, _, err := New(r).ProveSegment(t.Context(), task, ffmpegtest.Index(t, r, in, task.Info), media.Segment{To: 25}, nil)
 	if err != nil || !strings.Contains(found.Difference, "interlaced") || found.Seal != (proof.Seal{}) {
 		t.Errorf("got %+v and %v, want the difference and no seal", found, err)
+	}
+}
+
+// The second part has another codec header, which only its first keyframe carries. The frames at the first cut are black.
+func TestProofOfSegmentsNoticesAHeaderThatASeekSkips(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	part := func(picture string, offset int) []byte {
+		const x264 = " -pix_fmt yuv420p -c:v libx264 -preset veryfast -qp 20 -g 25 -bf 0 -sc_threshold 0 -x264-params psy=0:chroma_qp_offset="
+		return mediatest.Read(t, ffmpegtest.Make(t, "a.h264", strings.Fields("-f lavfi -i "+picture+x264+fmt.Sprint(offset))...))
+	}
+	stream, headers := part("color=black:s=160x96:r=25:d=1", 0), 0
+	for unit := range bytes.SplitSeq(part("testsrc2=s=160x96:r=25:d=5,drawbox=c=black:t=fill:enable='lt(t,3)'", 10), []byte("\x00\x00\x01")) {
+		isHeader := len(unit) > 0 && (unit[0] == 0x67 || unit[0] == 0x68)
+		if isHeader {
+			headers++
+		}
+		if len(unit) > 1 && (!isHeader || headers <= 2) {
+			stream = append(append(stream, "\x00\x00\x00\x01"...), bytes.TrimRight(unit, "\x00")...)
+		}
+	}
+	in := ffmpegtest.Make(t, "in.mp4", "-r", "25", "-i", mediatest.Write(t, "b.h264", stream), "-c", "copy")
+
+	got, decoded := proveInPieces(t, requested(t, in, "mkv", `{"crf":10,"preset":"superfast"}`), 50, 100)
+	if got.Score == 0 || got.Score >= visual.Limit || decoded != 150 {
+		t.Errorf("got %+v after %d frames, want a low score from all of them", got, decoded)
+	}
+}
+
+func TestProofCountsTheTimeOfAHeldFrame(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const held = "-f lavfi -i color=gray:s=160x96:r=25:d=4,noise=c0s=12:enable='eq(n,24)',select='not(between(n,25,74))' -fps_mode passthrough "
+	r := ffmpegtest.Runner(t)
+	in := ffmpegtest.Make(t, "in.mp4", strings.Fields(held+"-c:v libx264 -preset ultrafast -qp 2")...)
+	task, x := requested(t, in, "mp4", `{"per_scene":true}`), ffmpegtest.Index(t, r, in, ffmpegtest.Probe(t, r, in))
+	task.Request, task.Trial = task.Request.AtCRF(34), true
+	for _, to := range []int{25, 50} { // with the frame at its end, and in its middle
+		report, err := New(r).Segment(t.Context(), task, x, media.Segment{To: to}, nil)
+		found, _, errProof := New(r).ProveSegment(t.Context(), task, x, media.Segment{To: to}, nil)
+		if err != nil || errProof != nil || report.Score >= visual.Limit || found.Score >= visual.Limit || math.Abs(found.WorstAt-0.96) > 0.01 {
+			t.Errorf("got the score %v, %+v, %v and %v for %d frames, want low ones at the held frame", report.Score, found, err, errProof, to)
+		}
+	}
+	got, err := New(r).Prove(t.Context(), task.Params, proof.Claim{Made: ffmpegtest.Probe(t, r, task.Output), Visual: true}, nil)
+	if err != nil || got.Difference != "" || got.Score >= visual.Limit {
+		t.Errorf("got %+v and %v for the whole, want a low score", got, err)
 	}
 }

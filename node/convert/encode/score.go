@@ -46,7 +46,7 @@ func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Repor
 		score, unknown = &report.SSIM, note.SSIMUnknown.With()
 	}
 	if meter != nil {
-		*score, _ = meter.Worst()
+		*score, _ = meter.Worst(a.shown)
 	} else {
 		*score = metric.Score(stderr)
 	}

@@ -73,6 +73,9 @@ func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s me
 	if err != nil {
 		return Report{}, err
 	}
+	for i := s.From; i <= s.To && !a.plan.Windowed(x); i++ {
+		a.shown = append(a.shown, float64(x.PresentationTime(i))/float64(x.Clock()))
+	}
 	m := e.invocation(a, args)
 	m.Duration, m.Extra = plan.SecondsOf(x, s), leadInArgs(a, x, s)
 	if a.plan.Video.ToneMaps() || a.BurnText != nil {

@@ -3,6 +3,7 @@ package proof
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -26,8 +27,9 @@ type frames struct {
 	traits   map[string]string
 	sideData map[string]bool // kinds
 
-	most int  // frames that are described; 0: all
-	full bool // a further one has begun
+	most int     // frames that are described; 0: all
+	full bool    // a further one has begun
+	next float64 // its time
 }
 
 const (
@@ -94,12 +96,15 @@ func (f *frames) read(text string) {
 		f.traits, f.sideData = map[string]string{}, map[string]bool{}
 	}
 	m := frameText.FindStringSubmatch(text)
-	f.full = f.full || (m != nil && f.most != 0 && len(f.times) == f.most)
 	if f.full {
 		return
 	}
 	if m != nil {
 		micros, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
+		if f.most != 0 && len(f.times) == f.most {
+			f.full, f.next = true, micros/1e6
+			return
+		}
 		f.times, f.fields = append(f.times, micros/1e6), append(f.fields, m[5][0])
 		f.note(m[2:], pixelFormat, pixelShape, frameSize)
 	} else if m := colourText.FindStringSubmatch(text); m != nil {
@@ -109,6 +114,19 @@ func (f *frames) read(text string) {
 	} else if m := sideText.FindStringSubmatch(text); m != nil && !encodersOwn.MatchString(text[len("side data - "):]) {
 		f.sideData[strings.TrimSpace(m[1])] = true
 	}
+}
+
+// timesWithEnd returns the times for [visual.Meter.Worst]. left is the seconds from the first frame to the end of the video, as
+// its header has them. That is only exact enough to show that the last frame stays for long.
+func (f *frames) timesWithEnd(left float64) []float64 {
+	const clearly = 0.5 // seconds
+	switch end := f.times[0] + left; {
+	case f.full:
+		return append(slices.Clip(f.times), f.next)
+	case end > f.times[len(f.times)-1]+clearly:
+		return append(slices.Clip(f.times), end)
+	}
+	return f.times
 }
 
 // note records the values of some traits.

@@ -8,7 +8,9 @@ import (
 	"io"
 	"math"
 	"os"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"malla/node/ffmpeg"
@@ -20,6 +22,7 @@ type packetList struct {
 	cuts []int // the number of packets in each run
 
 	times      []float64 // seconds; sorted once all are read
+	keyframes  []float64 // their times, if the listing has flags
 	hashes     []string  // of the complete runs
 	firstBytes int64
 	doubtful   bool // a packet has no time, or the demuxer has complained
@@ -29,35 +32,56 @@ type packetList struct {
 	covered int // packets in complete runs
 }
 
-// read lists the packets of the track that input maps.
-func (l *packetList) read(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, input []string, progress func(ffmpeg.Progress)) (ffmpeg.Result, error) {
-	path := p.Output + ".packets"
-	defer r.Discard(path)
-	log := &frameLog{}
-	m := r.NewInvocation(p, nil)
-	m.Stderr = log
-	m.Args = slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), input,
-		[]string{"-c", "copy", "-copyinkf", "-f", "framehash", "-hash", "murmur3", "file:" + path})
-	run, _, err := r.Run(ctx, m, progress)
-	if err != nil {
-		return run, err
-	}
-	l.doubtful = log.findings() != nil
-	listed, err := os.Open(path)
-	if err != nil {
-		return run, err
-	}
-	defer listed.Close()
-	return run, l.readFrom(listed)
+// A listing is an output of FFmpeg that fills a list.
+type listing struct {
+	list *packetList
+	args []string
 }
 
-// withHeaders returns the arguments that give packets the same form before and after joining, which puts the header of H.264
-// into its keyframes.
-func withHeaders(codec string) []string {
-	if codec != "h264" {
-		return nil
+// hashed returns the listing of a stream with the hashes of its packets. Joining puts the header of H.264 into its keyframes, so
+// it is put there for the hash too.
+func (l *packetList) hashed(stream, codec string) listing {
+	args := []string{"-map", "0:" + stream, "-f", "framehash", "-hash", "murmur3"}
+	if codec == "h264" {
+		args = append(args, "-bsf:v", "h264_mp4toannexb")
 	}
-	return []string{"-bsf:v", "h264_mp4toannexb"}
+	return listing{l, args}
+}
+
+// flagged returns the listing of a stream that shows its keyframes.
+func (l *packetList) flagged(stream string, args ...string) listing {
+	return listing{l, append([]string{"-map", "0:" + stream, "-f", "framecrc"}, args...)}
+}
+
+// listPackets reads an input once, and fills the lists.
+func listPackets(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, input []string, progress func(ffmpeg.Progress),
+	all ...listing,
+) (ffmpeg.Result, error) {
+	path := func(i int) string { return p.Output + ".packets" + strconv.Itoa(i) }
+	log := &frameLog{}
+	m := r.NewInvocation(p, nil)
+	m.Args, m.Stderr = append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), input...), log
+	for i, one := range all {
+		m.Args = slices.Concat(m.Args, one.args, []string{"-c", "copy", "-copyinkf", "file:" + path(i)})
+		defer r.Discard(path(i))
+	}
+	run, _, err := r.Run(ctx, m, progress)
+	for i, one := range all {
+		one.list.doubtful = log.findings() != nil
+		if err == nil {
+			err = one.list.readFile(path(i))
+		}
+	}
+	return run, err
+}
+
+func (l *packetList) readFile(path string) error {
+	listed, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer listed.Close()
+	return l.readFrom(listed)
 }
 
 func (l *packetList) readFrom(r io.Reader) error {
@@ -69,7 +93,10 @@ func (l *packetList) readFrom(r io.Reader) error {
 	return err
 }
 
-// add reads a line of FFmpeg's framehash format.
+// otherFlags matches the flags of a packet that is no keyframe: their lowest bit is 0.
+var otherFlags = regexp.MustCompile(`, F=0x[0-9A-F]*[02468ACE]\b`)
+
+// add reads a line of FFmpeg's framehash or framecrc format.
 func (l *packetList) add(line string) {
 	const ptsField, sizeField, hashField = 2, 4, 5
 	if base, ok := strings.CutPrefix(line, "#tb 0:"); ok {
@@ -89,6 +116,9 @@ func (l *packetList) add(line string) {
 		l.firstBytes = n[sizeField]
 	}
 	l.times = append(l.times, float64(n[ptsField])*l.tick)
+	if !otherFlags.MatchString(line) {
+		l.keyframes = append(l.keyframes, l.times[len(l.times)-1])
+	}
 
 	if l.run == nil {
 		l.run = sha256.New()
@@ -111,6 +141,14 @@ func (l *packetList) matchesCuts() bool {
 func (l *packetList) hasTimesOf(other *packetList) bool {
 	same := func(at, otherAt float64) bool { return math.Abs(at-l.times[0]-(otherAt-other.times[0])) <= maxJitter }
 	return !l.doubtful && slices.EqualFunc(l.times, other.times, same)
+}
+
+// hasAll reports whether there is a packet at each of some times.
+func (l *packetList) hasAll(times []float64) bool {
+	return !slices.ContainsFunc(times, func(at float64) bool {
+		_, found := slices.BinarySearch(l.times, at)
+		return !found
+	})
 }
 
 func shortHash(sum []byte) string { return hex.EncodeToString(sum[:12]) }

@@ -61,7 +61,11 @@ func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) err
 	}
 
 	if c.Visual {
-		score, frame := meter.Worst()
+		left := source.Duration
+		if frames != 0 {
+			left = 0
+		}
+		score, frame := meter.Worst(log.in.timesWithEnd(left))
 		c.evidence = Evidence{Score: score, WorstAt: log.in.times[frame]}
 	} else {
 		c.evidence = quality(log.in.times, log.scores)

@@ -54,13 +54,14 @@ type Part struct {
 	Retime    string // filters that end with a comma; may be empty
 	Start     int64  // time of the first frame after those filters
 	Seconds   float64
+	Left      float64 // seconds from that frame to the end of the video; not above 0 if unknown
 }
 
 // CompareSegment compares the video in p.Output with its frames of p.Input. It returns an error only if another attempt may succeed.
 func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at Part, progress func(ffmpeg.Progress)) (Segment, ffmpeg.Result, error) {
 	made := append(ffmpeg.OwnGuardArgs(at.Container, ffmpeg.DemuxerList, string(ffmpeg.NUT)), "-i", "file:"+p.Output)
 	var own packetList
-	listing, err := own.read(ctx, r, p, slices.Concat(made, []string{"-map", "0:v:0"}, withHeaders(at.Codec)), nil)
+	listing, err := listPackets(ctx, r, p, made, nil, own.hashed("v:0", at.Codec))
 	if err != nil || len(own.times) == 0 {
 		return Segment{}, listing, unlessUnreadable(err)
 	}
@@ -69,7 +70,8 @@ func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at P
 	pairs, log := &segmentPairs{meter: meterFor(source), count: count}, &frameLog{seeks: true, in: frames{most: count}}
 	plain := ffmpeg.PlainColorFilter(source)
 	graph := fmt.Sprintf("[0:%d]metadata@tags=print,%strim=start_pts=%d,trim=end_frame=%d,%s,%snull[in];[1:v:0]%s,%snull[out];%s[scored]",
-		source.Index, at.Retime, at.Start, count+Overlap, logged("original"), plain, logged("result"), plain, pairs.meter.Filter("[out]", "[in]", visual.Longest))
+		source.Index, at.Retime, at.Start, count+Overlap, logged("original"), plain, logged("result"), plain,
+		pairs.meter.Filter("[out]", "[in]", visual.Longest))
 	m := r.NewInvocation(p, nil)
 	m.Stderr, m.Duration, m.Frames = log, at.Seconds, rawFrames(pairs.meter)
 	m.Frames.Take = pairs.add
@@ -82,7 +84,7 @@ func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at P
 		return Segment{}, run, unlessUnreadable(err)
 	}
 
-	score, frame := pairs.meter.Worst()
+	score, frame := pairs.meter.Worst(log.in.timesWithEnd(at.Left))
 	found := Segment{Score: score, WorstAt: log.in.times[frame] - log.in.times[0], KeyBytes: own.firstBytes}
 	if lost := log.lostInFrames(); lost != nil {
 		found.Difference = lost.Error()
@@ -135,22 +137,37 @@ func checksum(h hash.Hash) string {
 // headFrames is how many frames are decoded of a result whose segments are sealed. They show what its container does to all frames.
 const headFrames = 60
 
+// headerUnitsOf has the codecs whose seals are trusted, and the types of the units that change their header midway. A decoder
+// that begins at a later keyframe may miss such a change. No [Overlap] shows that if it is black.
+var headerUnitsOf = map[string]string{"h264": "7|8", "hevc": "32-34", "av1": "", "vp9": ""}
+
 // compareSealed takes the evidence from the seals. If they do not prove that the result has every frame, doubt says why.
 func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt string, err error) {
 	if doubt := brokenLink(c.Segments); doubt != "" {
 		return doubt, nil
 	}
-	var original, result packetList
+	headerUnits, known := headerUnitsOf[video.in.Codec]
+	if !known {
+		return "decoding this codec may depend on more than the last keyframe", nil
+	}
+	var original, headers, result packetList
 	for _, s := range c.Segments {
 		result.cuts = append(result.cuts, s.Seal.Frames)
 	}
-	list := func(packets *packetList, f file, t track, filter ...string) error {
-		input := slices.Concat(f.GuardArgs(), []string{"-copyts", "-i", f.Source(), "-map", "0:" + strconv.Itoa(t.Index)}, filter)
-		_, err := packets.read(ctx, c.runner, f.Params, input, c.progress)
+	list := func(f file, lists ...listing) error {
+		_, err := listPackets(ctx, c.runner, f.Params, append(f.GuardArgs(), "-copyts", "-i", f.Source()), c.progress, lists...)
 		return err
 	}
-	if err := cmp.Or(list(&original, c.original, video.in), list(&result, c.result, video.out, withHeaders(video.out.Codec)...)); err != nil {
+	in, out := strconv.Itoa(video.in.Index), strconv.Itoa(video.out.Index)
+	ofOriginal := []listing{original.flagged(in)}
+	if headerUnits != "" {
+		ofOriginal = append(ofOriginal, headers.flagged(in, "-bsf:v", "filter_units=pass_types="+headerUnits))
+	}
+	if err := cmp.Or(list(c.original, ofOriginal...), list(c.result, result.hashed(out, video.out.Codec))); err != nil {
 		return "the packets cannot be listed", unlessUnreadable(err)
+	}
+	if headers.doubtful || (len(headers.times) > 0 && !headers.hasAll(original.keyframes)) {
+		return "the original has codec headers in some packets, but not in every keyframe", nil
 	}
 	if !original.hasTimesOf(&result) || video.in.Stored > len(original.times) { // an edit list may hide packets
 		return "the packets of the original have other times", nil

@@ -93,12 +93,19 @@ func (b block) mean(sum int64) float64 {
 // texture returns the variance of the original's fine detail, which includes its grain.
 func (b block) texture() float64 { return b.mean(b.variance) }
 
+// Weights of the four kinds of difference.
+const (
+	finePassing, fineLasting     = 0.0175, 0.35
+	coarsePassing, coarseLasting = 0.5, 1
+)
+
+// heldDifference is like [block.difference] for a frame that stays on the screen, so that all of it lasts.
+func (b block) heldDifference() float64 {
+	return fineLasting*b.mean(b.all-b.coarse) + coarseLasting*b.mean(b.coarse)
+}
+
 // difference returns the weighted squared difference.
 func (b block) difference() float64 {
-	const (
-		finePassing, fineLasting     = 0.0175, 0.35
-		coarsePassing, coarseLasting = 0.5, 1
-	)
 	weigh := func(all, lasting int64, ifPassing, ifLasting float64) float64 {
 		return ifPassing*b.mean(all) + (ifLasting-ifPassing)*b.mean(max(0, lasting))
 	}

@@ -44,7 +44,7 @@ func (v Video) gain() float64 {
 	return 1 / cmp.Or(map[string]float64{"smpte2084": 0.58, "arib-std-b67": 0.75}[v.Transfer], 1)
 }
 
-// A Meter compares the frames of two videos, in order. Its memory does not grow with their length.
+// A Meter compares the frames of two videos, in order. It keeps four bytes for each.
 type Meter struct {
 	Video
 	columns, rows int // of blocks
@@ -53,6 +53,9 @@ type Meter struct {
 	recent [][]float32 // the distortion of each block in the frames of the last half second, as a ring
 	sums   []float64   // of recent, for each block
 	frames int
+
+	still  []float64 // the distortion of each block if the latest frame were held
+	ifHeld []float32 // that of the worst region, for each frame
 
 	worst      float64
 	worstFrame int
@@ -65,8 +68,8 @@ func NewMeter(v Video) *Meter {
 	blocks := func(pixels int) int { return max(regionBlocks, (pixels+blockSide)/(2*blockSide)) }
 	m := &Meter{Video: v, columns: blocks(v.Width), rows: blocks(v.Height)}
 	m.planes = [3]plane{newPlane(m.columns, m.rows, blockSide), newPlane(m.columns, m.rows, blockSide/2), newPlane(m.columns, m.rows, blockSide/2)}
-	m.sums = make([]float64, m.columns*m.rows)
-	m.recent = make([][]float32, min(max(int(v.FPS/2+0.5), fewestFrames), mostFrames))
+	m.sums, m.still = make([]float64, m.columns*m.rows), make([]float64, m.columns*m.rows)
+	m.recent = make([][]float32, min(max(int(window*v.FPS+0.5), fewestFrames), mostFrames))
 	for i := range m.recent {
 		m.recent[i] = make([]float32, len(m.sums))
 	}
@@ -104,6 +107,7 @@ func (m *Meter) WriteOriginal(to hash.Hash, frame []byte) {
 func (m *Meter) Frames() int { return m.frames }
 
 const (
+	window       = 0.5 // seconds
 	regionBlocks = 2   // along each side of a region. Regions overlap
 	colorWeight  = 0.2 // of each of the two colour planes
 	masking      = 12  // the variance of a texture that hides 30 % of a distortion
@@ -119,38 +123,53 @@ func (m *Meter) Add(frame []byte) {
 
 	squaredGain, oldest := m.gain()*m.gain(), m.recent[m.frames%len(m.recent)]
 	for i, light := range m.planes[0].blocks {
-		difference := light.difference() + colorWeight*(m.planes[1].blocks[i].difference()+m.planes[2].blocks[i].difference())
-		distortion := float32(squaredGain * difference / math.Sqrt(1+squaredGain*light.texture()/masking))
+		blue, red := m.planes[1].blocks[i], m.planes[2].blocks[i]
+		weight := squaredGain / math.Sqrt(1+squaredGain*light.texture()/masking)
+		distortion := float32(weight * (light.difference() + colorWeight*(blue.difference()+red.difference())))
 		m.sums[i] += float64(distortion) - float64(oldest[i])
 		oldest[i] = distortion
+		m.still[i] = weight * (light.heldDifference() + colorWeight*(blue.heldDifference()+red.heldDifference()))
 	}
+	m.ifHeld = append(m.ifHeld, float32(m.worstRegion(m.still)))
 	m.frames++
 	if m.frames < len(m.recent) {
 		return
 	}
-	if now := m.worstRegion(); now > m.worst {
+	if now := m.worstRegion(m.sums) / float64(len(m.recent)); now > m.worst {
 		m.worst, m.worstFrame = now, m.frames-len(m.recent)
 	}
 }
 
-// worstRegion returns the highest mean distortion of a region in the recent frames.
-func (m *Meter) worstRegion() (worst float64) {
+// worstRegion returns the highest mean that the blocks of a region have.
+func (m *Meter) worstRegion(blocks []float64) (worst float64) {
 	for row := range m.rows - 1 {
-		upper, lower := m.sums[row*m.columns:], m.sums[(row+1)*m.columns:]
+		upper, lower := blocks[row*m.columns:], blocks[(row+1)*m.columns:]
 		for i := range m.columns - 1 {
 			worst = max(worst, upper[i]+upper[i+1]+lower[i]+lower[i+1])
 		}
 	}
-	return worst / float64(regionBlocks*regionBlocks*min(m.frames, len(m.recent)))
+	return worst / (regionBlocks * regionBlocks)
 }
 
 // Worst returns the score of the worst half second, and the number of its first frame. Without frames, the score is 0.
-func (m *Meter) Worst() (score float64, frame int) {
-	switch {
-	case m.frames == 0:
+//
+// times has the second at which each frame begins, and then the one at which the last ends. A frame that is shown for long, as in
+// a recording of a screen, fills a half second by itself. If times is too short, the other frames count as short ones.
+func (m *Meter) Worst(times []float64) (score float64, frame int) {
+	if m.frames == 0 {
 		return 0, 0
-	case m.frames < len(m.recent):
-		return scoreOf(m.worstRegion()), 0
 	}
-	return scoreOf(m.worst), m.worstFrame
+	worst, frame := m.worst, m.worstFrame
+	if m.frames < len(m.recent) {
+		worst = m.worstRegion(m.sums) / float64(m.frames)
+	}
+
+	long := min(2.5/m.FPS, 0.19) // seconds
+	for i := range min(m.frames, len(times)-1) {
+		shown := times[i+1] - times[i]
+		if held := float64(m.ifHeld[i]) * min(1, shown/window); shown > long && held > worst {
+			worst, frame = held, i
+		}
+	}
+	return scoreOf(worst), frame
 }

@@ -11,7 +11,7 @@ import (
 type picture func(frame, x, y int) float64
 
 // measure compares frames of 128×96 pixels after halving, without colour.
-func measure(v Video, frames int, source, made picture) (score float64, frame int) {
+func measure(v Video, frames int, source, made picture, times ...float64) (score float64, frame int) {
 	const width, height = 128, 96
 	v.Width, v.Height = 2*width, 2*height
 	m := NewMeter(v)
@@ -24,7 +24,7 @@ func measure(v Video, frames int, source, made picture) (score float64, frame in
 		}
 		m.Add(append(pair, make([]byte, m.FrameBytes()-len(pair))...))
 	}
-	return m.Worst()
+	return m.Worst(times)
 }
 
 func sky(_, x, y int) float64 { return 60 + float64(x+y)/8 }
@@ -79,6 +79,16 @@ func TestScoreOfEqualEmptyAndShortVideos(t *testing.T) {
 	}
 	if got, _ := measure(Video{}, 1, sky, black); got <= 0 || got > 1 {
 		t.Errorf("got %v for one black frame, want little more than 0", got)
+	}
+}
+
+func TestScoreCountsAFrameForAsLongAsItIsShown(t *testing.T) {
+	photo := func(n, x, _ int) float64 { return 100 + float64(n%2*(x%2)*6) } // only the second frame has detail
+	smeared := func(n, _, _ int) float64 { return 100 + float64(n%2*3) }
+	for end, same := range map[float64]bool{0.08: true, 3: false} {
+		if got, frame := measure(Video{FPS: 25}, 2, photo, smeared, 0, 0.04, end); (got >= Limit) != same || !same && frame != 1 {
+			t.Errorf("got %v from frame %d if it is shown until %v, want it to look the same: %v", got, frame, end, same)
+		}
 	}
 }
 

@@ -295,10 +295,10 @@ func visualScore(ctx context.Context, made, original string, scenes ...api.Scene
 			break
 		}
 		if len(scenes) > 1 && int64(meter.Frames()) == scenes[0].Frames {
-			score, _ := meter.Worst()
+			score, _ := meter.Worst(nil)
 			meter, worst, scenes = visual.NewMeter(video), min(worst, score), scenes[1:]
 		}
 	}
-	score, _ := meter.Worst()
+	score, _ := meter.Worst(nil)
 	return min(worst, score), cmd.Wait()
 }
