@@ -38,7 +38,7 @@ func (e *Encoder) ProveSegment(ctx context.Context, t Task, x media.Index, s med
 	part := proof.Part{
 		Container: partOf(a).container, Codec: a.plan.Video.Codec.ID,
 		InputArgs: cut.input, Retime: cut.retime, Start: cut.start, Seconds: plan.SecondsOf(x, s),
-		Left: a.Info.Main().Duration - float64(x.Micros(s.From)-x.Micros(0))/1e6,
+		Left: proof.ShownSeconds(a.Info) - float64(x.Micros(s.From)-x.Micros(0))/1e6,
 	}
 	return proof.CompareSegment(ctx, e.runner, a.Params, part, progress)
 }

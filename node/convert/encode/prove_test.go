@@ -112,7 +112,7 @@ func TestProofOfASegmentFindsLostInterlacing(t *testing.T) {
 	}
 }
 
-// The second part has another codec header, which only its first keyframe carries. The frames at the first cut are black.
+// The second part has another codec header, of which only its first keyframe has the part that differs. The frames at the first cut are black.
 func TestProofOfSegmentsNoticesAHeaderThatASeekSkips(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -122,11 +122,11 @@ func TestProofOfSegmentsNoticesAHeaderThatASeekSkips(t *testing.T) {
 	}
 	stream, headers := part("color=black:s=160x96:r=25:d=1", 0), 0
 	for unit := range bytes.SplitSeq(part("testsrc2=s=160x96:r=25:d=5,drawbox=c=black:t=fill:enable='lt(t,3)'", 10), []byte("\x00\x00\x01")) {
-		isHeader := len(unit) > 0 && (unit[0] == 0x67 || unit[0] == 0x68)
+		isHeader := len(unit) > 0 && unit[0] == 0x68 // a picture parameter set
 		if isHeader {
 			headers++
 		}
-		if len(unit) > 1 && (!isHeader || headers <= 2) {
+		if len(unit) > 1 && (!isHeader || headers == 1) {
 			stream = append(append(stream, "\x00\x00\x00\x01"...), bytes.TrimRight(unit, "\x00")...)
 		}
 	}
@@ -135,6 +135,22 @@ func TestProofOfSegmentsNoticesAHeaderThatASeekSkips(t *testing.T) {
 	got, decoded := proveInPieces(t, requested(t, in, "mkv", `{"crf":10,"preset":"superfast"}`), 50, 100)
 	if got.Score == 0 || got.Score >= visual.Limit || decoded != 150 {
 		t.Errorf("got %+v after %d frames, want a low score from all of them", got, decoded)
+	}
+}
+
+func TestProofCountsTheLastFrameWhileTheAudioContinues(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const slide = "-f lavfi -i color=gray:s=160x96:r=25:d=1,noise=c0s=12:enable='eq(n,24)' -c:a flac -c:v libx264 -preset ultrafast -qp 2"
+	r := ffmpegtest.Runner(t)
+	for seconds, same := range map[int]bool{2: true, 6: false} {
+		in := ffmpegtest.Make(t, "in.mkv", strings.Fields(fmt.Sprintf("-f lavfi -i sine=d=%d %s", seconds, slide))...)
+		out := ffmpegtest.Make(t, "out.mkv", "-i", in, "-map", "0", "-c:a", "copy", "-vf", "gblur=8", "-c:v", "libx264", "-preset", "ultrafast", "-qp", "2")
+		files := ffmpeg.Params{Input: in, Output: out, Info: ffmpegtest.Probe(t, r, in)}
+		got, err := New(r).Prove(t.Context(), files, proof.Claim{Made: ffmpegtest.Probe(t, r, out), Visual: true}, nil)
+		if err != nil || got.Difference != "" || (got.Score >= visual.Limit) != same {
+			t.Errorf("got %+v and %v with %d s of audio, want it to look the same: %v", got, err, seconds, same)
+		}
 	}
 }
 

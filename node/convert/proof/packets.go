@@ -25,6 +25,8 @@ type packetList struct {
 	keyframes  []float64 // their times, if the listing has flags
 	hashes     []string  // of the complete runs
 	firstBytes int64
+	firstHash  string
+	varies     bool // not all packets are the same
 	doubtful   bool // a packet has no time, or the demuxer has complained
 
 	tick    float64 // seconds
@@ -113,8 +115,9 @@ func (l *packetList) add(line string) {
 		return
 	}
 	if len(l.times) == 0 {
-		l.firstBytes = n[sizeField]
+		l.firstBytes, l.firstHash = n[sizeField], strings.TrimSpace(fields[hashField])
 	}
+	l.varies = l.varies || l.firstHash != strings.TrimSpace(fields[hashField])
 	l.times = append(l.times, float64(n[ptsField])*l.tick)
 	if !otherFlags.MatchString(line) {
 		l.keyframes = append(l.keyframes, l.times[len(l.times)-1])
@@ -141,6 +144,18 @@ func (l *packetList) matchesCuts() bool {
 func (l *packetList) hasTimesOf(other *packetList) bool {
 	same := func(at, otherAt float64) bool { return math.Abs(at-l.times[0]-(otherAt-other.times[0])) <= maxJitter }
 	return !l.doubtful && slices.EqualFunc(l.times, other.times, same)
+}
+
+// survivesSeeking reports whether a decoder that begins at any keyframe of a video gets the right header units of one type, which
+// l lists: there are none, each frame has its own, or each keyframe has the same.
+func (l *packetList) survivesSeeking(video *packetList) bool {
+	switch {
+	case l.doubtful:
+		return false
+	case len(l.times) == 0, l.hasAll(video.times):
+		return true
+	}
+	return !l.varies && l.hasAll(video.keyframes)
 }
 
 // hasAll reports whether there is a packet at each of some times.

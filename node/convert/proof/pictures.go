@@ -61,7 +61,7 @@ func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) err
 	}
 
 	if c.Visual {
-		left := source.Duration
+		left := ShownSeconds(c.original.Info)
 		if frames != 0 {
 			left = 0
 		}
@@ -72,6 +72,14 @@ func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) err
 	}
 	c.evidence.WorstAt = max(0, c.evidence.WorstAt-log.in.times[0])
 	return nil
+}
+
+// ShownSeconds returns how long the video of a file is on the screen, as its header has it. The last frame stays if the audio
+// goes on for long.
+func ShownSeconds(info media.Info) float64 {
+	const usualOverhang = 1.5
+	film := info.Main()
+	return max(film.Duration, info.Duration-(film.Start-info.StartTime())-usualOverhang)
 }
 
 func meterFor(original media.Stream) *visual.Meter {

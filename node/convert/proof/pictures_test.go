@@ -104,7 +104,7 @@ func TestProofDecodesOnlyTheStartOfSealedSegments(t *testing.T) {
 		"other shape":    {args: "-aspect 1", trusted: true, difference: "aspect ratio"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "as_sealed", "another_start", "other_packets", "other_times")
+			suite.LongExcept(t, "as_sealed", "other_packets")
 			t.Parallel()
 			list := mediatest.Write(t, "list", fmt.Appendf(nil, "file %s\nfile %s\n", parts[0], cmp.Or(row.second, parts[1])))
 			out := encoded(t, "out.mkv", "-f concat -safe 0 -i "+list+" -c copy -disposition:v default "+row.args)
@@ -135,4 +135,24 @@ func FuzzPacketList(f *testing.F) {
 			t.Errorf("%d packets match a run of %d", len(l.times), frames)
 		}
 	})
+}
+
+func TestProofTrustsOnlyHeadersThatNoSeekSkips(t *testing.T) {
+	list := func(packets string) *packetList {
+		l := &packetList{}
+		l.add("#tb 0: 1/25")
+		for pts, hash := range packets {
+			flags := map[bool]string{false: ", F=0x0"}[pts%2 == 0]
+			if hash != '-' {
+				l.add(fmt.Sprintf("0, 0, %d, 1, 9, 0x%c%s", pts, hash, flags))
+			}
+		}
+		return l
+	}
+	// Every second packet is a keyframe, and a letter is a header in it.
+	for headers, want := range map[string]bool{"----": true, "a-a-": true, "aaa-": true, "abcd": true, "a---": false, "a-b-": false, "aba-": false} {
+		if got := list(headers).survivesSeeking(list("abcd")); got != want {
+			t.Errorf("got %v for %s, want %v", got, headers, want)
+		}
+	}
 }

@@ -139,7 +139,7 @@ const headFrames = 60
 
 // headerUnitsOf has the codecs whose seals are trusted, and the types of the units that change their header midway. A decoder
 // that begins at a later keyframe may miss such a change. No [Overlap] shows that if it is black.
-var headerUnitsOf = map[string]string{"h264": "7|8", "hevc": "32-34", "av1": "", "vp9": ""}
+var headerUnitsOf = map[string][]string{"h264": {"7", "8"}, "hevc": {"32", "33", "34"}, "av1": nil, "vp9": nil}
 
 // compareSealed takes the evidence from the seals. If they do not prove that the result has every frame, doubt says why.
 func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt string, err error) {
@@ -150,7 +150,8 @@ func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt strin
 	if !known {
 		return "decoding this codec may depend on more than the last keyframe", nil
 	}
-	var original, headers, result packetList
+	var original, result packetList
+	headers := make([]packetList, len(headerUnits))
 	for _, s := range c.Segments {
 		result.cuts = append(result.cuts, s.Seal.Frames)
 	}
@@ -160,14 +161,14 @@ func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt strin
 	}
 	in, out := strconv.Itoa(video.in.Index), strconv.Itoa(video.out.Index)
 	ofOriginal := []listing{original.flagged(in)}
-	if headerUnits != "" {
-		ofOriginal = append(ofOriginal, headers.flagged(in, "-bsf:v", "filter_units=pass_types="+headerUnits))
+	for i, unit := range headerUnits {
+		ofOriginal = append(ofOriginal, headers[i].flagged(in, "-bsf:v", "filter_units=pass_types="+unit))
 	}
 	if err := cmp.Or(list(c.original, ofOriginal...), list(c.result, result.hashed(out, video.out.Codec))); err != nil {
 		return "the packets cannot be listed", unlessUnreadable(err)
 	}
-	if headers.doubtful || (len(headers.times) > 0 && !headers.hasAll(original.keyframes)) {
-		return "the original has codec headers in some packets, but not in every keyframe", nil
+	if slices.ContainsFunc(headers, func(h packetList) bool { return !h.survivesSeeking(&original) }) {
+		return "a seek in the original may skip a change of its codec header", nil
 	}
 	if !original.hasTimesOf(&result) || video.in.Stored > len(original.times) { // an edit list may hide packets
 		return "the packets of the original have other times", nil

@@ -172,7 +172,7 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 		"loop":  {recording{ending: "wav", trailer: chunk("smpl", "Harbour.")}, "smpl"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "phone", "iPhone", "camcorder", "rip", "call", "scene", "grain", "iXML")
+			suite.LongExcept(t, "phone", "iPhone", "camcorder", "rip", "call", "scene", "iXML")
 			if got := h.replace(t, row.recording); (got == "") != (row.kept == "") || !strings.Contains(got, row.kept) {
 				t.Errorf("got the reason %q, want %q", got, row.kept)
 			}
