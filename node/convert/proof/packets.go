@@ -110,7 +110,9 @@ func (l *packetList) add(line string) {
 		return
 	}
 	n, fields := numbersIn(line), strings.Split(line, ",")
-	if len(n) <= sizeField || len(fields) <= hashField || n[ptsField] == math.MinInt64 || l.tick <= 0 || len(l.times) >= media.MaxFrames {
+	isWhole := len(n) > sizeField && len(fields) > hashField
+	hasTime := isWhole && n[ptsField] != math.MinInt64 && l.tick > 0
+	if !hasTime || len(l.times) >= media.MaxFrames {
 		l.doubtful = true
 		return
 	}

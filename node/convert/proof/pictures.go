@@ -74,8 +74,8 @@ func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) err
 	return nil
 }
 
-// ShownSeconds returns how long the video of a file is on the screen, as its header has it. The last frame stays if the audio
-// goes on for long.
+// ShownSeconds returns how long the video of a file is on the screen, as its header has it. The last frame stays if another
+// track continues for long.
 func ShownSeconds(info media.Info) float64 {
 	const usualOverhang = 1.5
 	film := info.Main()
