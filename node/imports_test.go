@@ -38,7 +38,7 @@ var mayImport = map[string][]string{
 	"node/ingest":           {"node/input", "node/probe", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline",
-		"node/convert/note", "node/convert/plan", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
+		"node/convert/note", "node/convert/replace", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
 	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
 	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
 	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
@@ -121,15 +121,16 @@ var mayImport = map[string][]string{
 	"node/tools/sender": {"httpapi", "httpapi/api", "httpapi/s3/s3test", "blobs"},
 
 	// None of these may import one that follows it.
-	"node/ffmpeg/tonemap": {"node/ffmpeg", "node/media"},
-	"node/subtitles":      {"node/ffmpeg", "node/media"},
-	"node/convert/note":   {},
-	"node/convert/visual": {},
-	"node/convert/spec":   {"node/convert/visual", "node/ffmpeg", "node/media"},
-	"node/convert/plan":   {"node/convert/visual", "node/convert/spec", "node/convert/note", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/damage": {"node/convert/note", "node/ffmpeg", "node/media"},
-	"node/convert/check":  {"node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
-	"node/convert/proof":  {"node/convert/visual", "node/ffmpeg", "node/media"},
+	"node/ffmpeg/tonemap":  {"node/ffmpeg", "node/media"},
+	"node/subtitles":       {"node/ffmpeg", "node/media"},
+	"node/convert/note":    {},
+	"node/convert/visual":  {},
+	"node/convert/spec":    {"node/convert/visual", "node/ffmpeg", "node/media"},
+	"node/convert/plan":    {"node/convert/visual", "node/convert/spec", "node/convert/note", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
+	"node/convert/replace": {"node/convert/plan", "node/convert/spec", "node/convert/note", "node/media"},
+	"node/convert/damage":  {"node/convert/note", "node/ffmpeg", "node/media"},
+	"node/convert/check":   {"node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
+	"node/convert/proof":   {"node/convert/visual", "node/ffmpeg", "node/media"},
 	"node/convert/encode": {"node/convert/visual", "node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/worker": {"node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
@@ -137,6 +138,7 @@ var mayImport = map[string][]string{
 		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"node/input", "node/probe", "httpapi/api", // for the form of a dry run
 		"node/library/sidecar", // for subtitle files
+		"node/convert/replace",
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",

@@ -39,6 +39,9 @@ func MayRunOnHost(job *state.Job, k *state.Task, v *state.View) bool {
 }
 
 func mayInvolveHelpers(job *state.Job, v *state.View) bool {
+	if job.Replacement != nil {
+		return job.Replacement.AllowsHelpers
+	}
 	if !job.Replaces {
 		return true
 	}

@@ -63,6 +63,10 @@ type Conversion struct {
 	KeepsParts bool
 	Subtitles  []SubtitleFile
 
+	Replaces      bool // the client of a temporary job wants to replace its input; see [Replacement]
+	MinSaving     *int // percent; nil: the default
+	AllowsHelpers bool
+
 	Preset      *Preset         // saved by a user; instead of Purpose
 	Metadata    json.RawMessage // see [Job]
 	Idempotency *IdempotencyKey
@@ -127,6 +131,8 @@ type Job struct {
 	Kept       bool   `json:"kept,omitempty"`        // Output is an item now: see [KeepTempFile]
 
 	ErrorCode FailureCode `json:"error_code,omitempty"` // of Error
+
+	Replacement *Replacement `json:"replacement,omitempty"`
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -274,6 +280,8 @@ type AddJob struct {
 	Metadata    json.RawMessage `json:"metadata,omitempty"`
 	Idempotency *IdempotencyKey `json:"idempotency,omitempty"`
 	Rule        RuleID          `json:"rule,omitempty"`
+
+	Replacement *Replacement `json:"replacement,omitempty"`
 }
 
 // RequestLevel is the first format level at which jobs record the ID of the request that created
@@ -281,6 +289,9 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
+	if c.Replacement != nil {
+		return PreserveLevel
+	}
 	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil ||
 		c.Written != 0 || c.Batch != "" {
 		return FilmLevel
@@ -317,6 +328,9 @@ func (c AddJob) add(t *tx) (string, error) {
 	if c.ID == "" || c.Format == "" || len(c.Tasks) == 0 {
 		return "", Errorf(Invalid, "a job needs an id, a format and tasks")
 	}
+	if c.Replacement != nil && (!c.Temporary || c.Rule != "") {
+		return "", Errorf(Invalid, "only the client of a temporary job can replace its input")
+	}
 	if jobs.Get(t.records, "id", key(string(c.ID))) != nil {
 		return "", Errorf(Conflict, "job %s already exists", c.ID)
 	}
@@ -338,7 +352,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
 		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
-		Home: c.Home, KeepsParts: c.KeepsParts, Batch: c.Batch,
+		Home: c.Home, KeepsParts: c.KeepsParts, Batch: c.Batch, Replaces: c.Replacement != nil, Replacement: c.Replacement,
 	}
 	j.Input.Subtitles, j.Input.Written = c.Subtitles, c.Written
 	if c.Rule != "" {

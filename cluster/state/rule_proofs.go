@@ -2,6 +2,13 @@ package state
 
 import "time"
 
+// A Replacement says that the client of a temporary job wants to replace its own file with the output. The job then needs a
+// [Verdict], as that of a replacing rule does. Since [PreserveLevel].
+type Replacement struct {
+	MaxPercent    int  `json:"max_percent,omitempty"`    // of the input's size that the output may have; 0: any size
+	AllowsHelpers bool `json:"allows_helpers,omitempty"` // to convert for it
+}
+
 // A Proof is what a member has found when it compared a segment or a sample with the input, for a job that may replace
 // that. The state only stores it. Since [PreserveLevel].
 type Proof struct {
@@ -20,13 +27,23 @@ type Seal struct {
 	Next    string `json:"next,omitempty"` // and of those after its end
 }
 
-// KeepOriginal ends the job of a replacing rule without an output, because that could not replace its input. It fails with
+// KeepOriginal ends a job without an output, because that could not replace its input. It fails with
 // Stale if the attempt was abandoned.
 type KeepOriginal struct {
 	Task      TaskID    `json:"task"` // that found it out
 	Attempt   int       `json:"attempt"`
 	Objection string    `json:"objection"` // safe to show
 	At        time.Time `json:"at"`
+}
+
+// Objection returns why the output of a job was not kept, or "".
+func (j *Job) Objection() string {
+	for _, n := range j.NoteDetails {
+		if n.Code == resultNotKept {
+			return n.Text
+		}
+	}
+	return ""
 }
 
 func (KeepOriginal) level() int { return PreserveLevel }

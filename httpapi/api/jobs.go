@@ -89,6 +89,9 @@ type Job struct {
 
 	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
 	Flaws       []string  `json:"flaws,omitempty"`        // codes of the notes that say that the output is incomplete or damaged, such as ends_early
+
+	Proved    bool   `json:"proved,omitempty"`    // the output was compared with the input, and may replace it
+	Objection string `json:"objection,omitempty"` // why a completed job has kept no output to replace its input
 }
 
 // Scene is a part of a video that has its own CRF.
@@ -193,8 +196,16 @@ type ConvertRequest struct {
 
 	Subtitles []SubtitleFile `json:"subtitles,omitempty"` // text subtitles to add to the video, up to 8 MiB in all; only with input_file
 
+	Replace *Replace `json:"replace,omitempty"` // with temporary: make a result only if it is proved able to replace its input
+
 	IdempotencyKey string `json:"-"` // for the header; empty: a random one
 	KeepParts      bool   `json:"-"` // for the query parameter keep_parts, which older nodes ignore
+}
+
+// Replace has the terms on which the result of a ConvertRequest may replace its input. The client does the replacing.
+type Replace struct {
+	MinSaving        *int `json:"min_saving_percent,omitempty"` // 0 to 99; default: 20, or any size if the video is copied
+	AllowConvertOnly bool `json:"allow_convert_only,omitempty"` // convert-only nodes may encode too
 }
 
 // SubtitleFile is a subtitle file in a ConvertRequest.

@@ -164,6 +164,24 @@ func metadataOf(sent json.RawMessage) (json.RawMessage, error) {
 	return short.Bytes(), nil
 }
 
+// withReplacing completes a conversion whose result may replace its input.
+func (c call) withReplacing(to state.Conversion, ask *api.ConvertRequest) (state.Conversion, error) {
+	switch terms := ask.Replace; {
+	case terms == nil:
+		return to, nil
+	case !ask.Temporary:
+		return to, state.InvalidField("replace", "works only with temporary: to replace files in your library, add a rule")
+	case ask.Estimate || len(ask.Subtitles) > 0:
+		return to, state.InvalidField("replace", "cannot be combined with estimate or subtitles: leave them out")
+	case terms.MinSaving != nil && (*terms.MinSaving < 0 || *terms.MinSaving > 99):
+		return to, state.InvalidField("replace.min_saving_percent", "must be from 0 to 99")
+	case c.View().Level() < state.PreserveLevel:
+		return to, state.InvalidField("replace", "needs format level %d: finish the upgrade of all nodes first", state.PreserveLevel)
+	}
+	to.Replaces, to.MinSaving, to.AllowsHelpers = true, ask.Replace.MinSaving, ask.Replace.AllowConvertOnly
+	return to, nil
+}
+
 // conversions validates the parts of a request that do not depend on the file, and returns one conversion for each output.
 func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err error) {
 	if err := checkFields(&ask); err != nil {
@@ -174,6 +192,9 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	}
 	common := state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate, KeepsParts: ask.Temporary && c.Query("keep_parts") == "true"}
 	if common.Priority, err = c.priority(ask.Priority); err != nil {
+		return nil, err
+	}
+	if common, err = c.withReplacing(common, &ask); err != nil {
 		return nil, err
 	}
 	if common.Batch, err = c.batchID(ask.Batch); err != nil {

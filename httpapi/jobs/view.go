@@ -113,6 +113,8 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
 			wire.Result = new(tempFileOf(&f))
 		}
+		wire.Objection = j.Objection()
+		wire.Proved = j.Verdict != nil && j.Verdict.Objection == "" && wire.Objection == ""
 		if j.Replaces && j.OutputSize == 0 { // it has ended early
 			break
 		}

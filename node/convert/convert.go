@@ -125,6 +125,7 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		KeepsParts:  ask.KeepsParts && home != "",
 		Subtitles:   subtitles,
 		Written:     written,
+		Replacement: d.replacement,
 	})
 	if err != nil {
 		return state.Job{}, 0, err
@@ -153,7 +154,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		return nil, UserError(err)
 	}
 	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
-	d.tries = rule.Visual
+	d.tries = rule.Visual || ask.Replaces
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {

@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
+	"malla/node/convert/replace"
 	"malla/node/media"
 	"malla/node/probe"
 )
@@ -28,7 +29,8 @@ type draft struct {
 	receiver     int  // slots of the node that receives it, if that is this one
 	soundFollows bool // audio pieces are encoded during the upload
 
-	subtitles subtitleFiles
+	subtitles   subtitleFiles
+	replacement *state.Replacement // may be nil
 
 	name     string // of the output; may be empty
 	tries    bool   // samples show first whether the result could replace the input
@@ -37,7 +39,7 @@ type draft struct {
 	hurried  bool   // and so not worth the wait for an index
 }
 
-// newDraft validates a conversion request. Its errors come from packages spec and plan.
+// newDraft validates a conversion request. Its errors come from packages spec, plan and replace.
 func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 	request, err := parseRequest(ask)
 	if err == nil && item.Within != nil {
@@ -52,6 +54,12 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 	}
 	info.Streams = append(info.Streams, d.subtitles.tracks...)
 	d.plan = plan.New(request, info)
+	if ask.Replaces {
+		if d.plan, err = replace.Plan(request, info); err != nil {
+			return nil, err
+		}
+		d.replacement = &state.Replacement{MaxPercent: replace.MaxPercent(d.plan, ask.MinSaving), AllowsHelpers: ask.AllowsHelpers}
+	}
 	return d, d.describe(item)
 }
 
@@ -61,6 +69,9 @@ func (d *draft) describe(item state.Media) error {
 		return err
 	}
 	d.recipe, d.needs, d.notes = d.plan.Recipe()+d.subtitles.recipeWord(), d.plan.Needs().Bits(), d.plan.Notes()
+	if r := d.replacement; r != nil {
+		d.recipe += fmt.Sprintf(" replaces=%d,%t", r.MaxPercent, r.AllowsHelpers)
+	}
 	if !item.Content.Detailed {
 		d.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
 	}

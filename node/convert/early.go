@@ -11,6 +11,9 @@ var errAwaitsUpload = state.Errorf(state.Conflict, "this conversion needs the wh
 // mayBeginEarly reports whether the segments of a conversion need no more of the input than their own frames.
 func (d *draft) mayBeginEarly() bool {
 	p := d.plan
+	if d.replacement != nil { // its samples are from all of the film
+		return false
+	}
 	return !d.estimate && p.Survey().BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsEmbeddedText() && !p.Windowed(media.Index{}) &&
 		!(p.Survey().NeedsScanType() && p.Video.Fields().AreLikely())
 }

@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/note"
+	"malla/node/convert/replace"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/input"
@@ -146,6 +147,9 @@ func (p *Planner) inspect(option string, item *state.Media, d *draft, look func(
 func UserError(err error) error {
 	if option, ok := errors.AsType[*spec.OptionError](err); ok {
 		return state.InvalidField(option.Field, "%s", option.Reason)
+	}
+	if why, ok := errors.AsType[replace.Objection](err); ok {
+		return &state.Error{Kind: state.Conflict, Field: "replace", Msg: state.OriginalKept + string(why) + "."}
 	}
 	return probe.UserError(err)
 }

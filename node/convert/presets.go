@@ -8,18 +8,24 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/convert/plan"
+	"malla/node/convert/replace"
 	"malla/node/convert/spec"
 	"malla/node/media"
 	"malla/node/probe"
 )
 
 // parseRequest returns the format and the options of a request. Its errors come from packages spec and plan.
-func parseRequest(ask state.Conversion) (spec.Request, error) {
+func parseRequest(ask state.Conversion) (r spec.Request, err error) {
 	format := strings.ToLower(ask.Format)
 	if p := ask.Preset; p != nil {
-		return spec.ParseWithPreset(p.DisplayName(), p.Format, p.Options, format, ask.Options)
+		r, err = spec.ParseWithPreset(p.DisplayName(), p.Format, p.Options, format, ask.Options)
+	} else {
+		r, err = spec.ParseRequest(ask.Purpose, format, ask.Options)
 	}
-	return spec.ParseRequest(ask.Purpose, format, ask.Options)
+	if err == nil && ask.Replaces {
+		return replace.ForFilms(r)
+	}
+	return r, err
 }
 
 // CheckConversion returns the error that [Planner.Convert] would return for any input.
@@ -127,28 +133,6 @@ func CheckRule(r *state.ConversionRule) error {
 		return UserError(err)
 	}
 	o := to.Options
-	harmless := spec.Options{
-		VideoCodec:       o.VideoCodec,
-		AudioCodec:       o.AudioCodec,
-		CRF:              o.CRF,
-		Preset:           o.Preset,
-		Profile:          o.Profile,
-		TargetSSIM:       o.TargetSSIM,
-		TargetVMAF:       o.TargetVMAF,
-		TargetXPSNR:      o.TargetXPSNR,
-		PerScene:         o.PerScene,
-		Tune:             o.Tune,
-		Level:            o.Level,
-		MaxBitrate:       o.MaxBitrate,
-		KeyframeInterval: o.KeyframeInterval,
-		EncoderParams:    o.EncoderParams,
-		Copy:             o.Copy,
-		Compression:      o.Compression,
-		Preserve:         o.Preserve,
-	}
-	if o.HDR == spec.HDRKeep {
-		harmless.HDR = o.HDR
-	}
 	switch {
 	case o.From != 0 || o.To != 0:
 		return state.InvalidField("preset", "has the option from or to, but a rule converts whole files: choose another")
@@ -157,10 +141,9 @@ func CheckRule(r *state.ConversionRule) error {
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
 	case to.Format.Kind == media.Video && to.NamesAudioCodec():
 		return state.InvalidField("preset", "cannot have the audio_codec %s to replace films, because their audio is always copied; omit it", o.AudioCodec)
-	case o != harmless || to.Video.FilmGrain != 0:
-		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space or av1, or use only the options "+
-			"video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, "+
-			"keyframe_interval, encoder_params, preserve, copy and compression")
+	case !replace.IsHarmless(to):
+		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space or av1, or use only the options %s",
+			replace.HarmlessOptions)
 	}
 	return nil
 }

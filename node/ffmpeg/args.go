@@ -39,7 +39,7 @@ var probeEntries = strings.Join([]string{
 	"stream=index,codec_type,codec_name,codec_tag_string,profile,pix_fmt,width,height,sample_aspect_ratio,field_order,avg_frame_rate,r_frame_rate,nb_frames," +
 		"color_range,color_space,color_transfer,color_primaries," +
 		"channels,channel_layout,sample_rate,sample_fmt,bits_per_raw_sample,bit_rate,duration,start_time",
-	"stream_tags=duration,duration-eng,number_of_frames,number_of_frames-eng,alpha_mode,stereo_mode,mimetype,filename," + strings.Join(tagmap.Aliases(), ","),
+	"stream_tags=encoder,duration,duration-eng,number_of_frames,number_of_frames-eng,alpha_mode,stereo_mode,mimetype,filename," + strings.Join(tagmap.Aliases(), ","),
 	"stream_disposition=default,attached_pic,original,dub,comment,visual_impaired,descriptions,hearing_impaired,captions,forced",
 	"stream_side_data_list", // all of it: FFmpeg 4.4 cannot select a part
 	"chapter=id,end_time",

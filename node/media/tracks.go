@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Unused is the reason why a track is not part of the recording.
@@ -30,6 +31,16 @@ func (i Info) Audio() (Stream, bool) {
 // IsExtra reports whether the title marks s as an alternative audio track, such as a commentary.
 func (s Stream) IsExtra() bool {
 	return s.Type == "audio" && s.Title != "" && extraTitle.MatchString(s.Title)
+}
+
+// HasTitleWord reports whether the title of s has one of some words in lower case, as a whole word.
+func (s Stream) HasTitleWord(words ...string) bool {
+	for word := range strings.FieldsFuncSeq(strings.ToLower(s.Title), func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if slices.Contains(words, word) {
+			return true
+		}
+	}
+	return false
 }
 
 // extraTitle matches, in the most common languages, the titles of audio descriptions, commentaries,

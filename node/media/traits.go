@@ -31,7 +31,11 @@ type Traits struct {
 
 	HeldUntil float64 `json:"held_until,omitempty"` // the second at which the last frame ends, if it is shown much longer than the others
 
+	Shrunk bool `json:"shrunk,omitempty"` // malla has encoded it to replace its original: its tag "encoder" begins with [ShrunkMark]
+
 	// Audio.
+	Described  bool `json:"described,omitempty"`  // flagged as being for the blind or the hard of hearing
+	Commentary bool `json:"commentary,omitempty"` // flagged so; also of subtitles
 
 	// Subtitles.
 	Forced          bool `json:"forced,omitempty"`           // shown even if subtitles are off, such as for foreign dialogue
@@ -40,6 +44,9 @@ type Traits struct {
 
 	FullLanguage string `json:"full_language,omitempty"` // of a subtitle file, if its name has a region or a script, as in pt-BR
 }
+
+// ShrunkMark begins the name of the encoder of a video that has replaced its original. Copies keep that tag, and encodes replace it.
+const ShrunkMark = "malla shrink"
 
 // Encode returns the stored form of t, which is empty for the zero value.
 func (t Traits) Encode() string {

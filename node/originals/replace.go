@@ -50,6 +50,8 @@ func (d disk) replace(r Replacement) (k Kept, err error) {
 	case err != nil && isAbsent(k.staged()):
 		k.Record = Record{} // no file is ours to clean up
 	case err != nil:
+	case !k.Result.IsAt(k.staged()):
+		err = errors.New("another program has changed the result")
 	case k.Original.Name == k.Result.Name:
 		err = d.overwrite(k, r)
 	default:

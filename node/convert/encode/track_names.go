@@ -27,6 +27,9 @@ func trackNameArgs(a attempt) (args []string) {
 	if a.tracks.Film() != nil {
 		name("v", 0, *a.tracks.Film())
 	}
+	if a.Replaces && a.tracks.Film() != nil && a.plan.EncodesVideo() {
+		args = append(args, "-metadata:s:v:0", "encoder="+media.ShrunkMark+" "+a.plan.Video.Codec.Name)
+	}
 	for i, sound := range a.tracks.Sounds() {
 		sound.Title += downmixSuffix(a.plan.Audio, sound)
 		name("a", i, sound)

@@ -26,7 +26,7 @@ func keptTrack(why Reason, encoder string) Track {
 // planTracks decides what happens to each stream.
 func planTracks(p Plan) Tracks {
 	all, kept := make(Tracks, 0, len(p.Input.Streams)), map[string]int{} // kind -> tracks so far
-	wanted, sounds := withChosenAudio(p).Streams, keptSounds(p)
+	left, wanted, sounds := withoutDropped(p).Streams, withChosenAudio(p).Streams, keptSounds(p)
 	for _, s := range p.Input.Streams {
 		var t Track
 		switch why, unused := unusedReasons[s.Unused]; {
@@ -34,6 +34,8 @@ func planTracks(p Plan) Tracks {
 			t = coverTrack(p, s)
 		case unused:
 			t = droppedTrack(why)
+		case p.DropTracks != "" && !slices.Contains(left, s):
+			t = droppedTrack(becauseRemoved)
 		case !slices.Contains(wanted, s):
 			t = droppedTrack(becauseUnwanted)
 		case s.Type == "audio":

@@ -32,7 +32,7 @@ func releaseNeeds(p Plan) (names []string) {
 	if needsExactPicture(p) {
 		names = append(names, ffmpeg.ExactPicture)
 	}
-	if p.Options.Preserve != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual {
+	if p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual {
 		names = append(names, ffmpeg.Preserves)
 	}
 	return names

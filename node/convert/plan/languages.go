@@ -19,7 +19,7 @@ func withAudioIn(info media.Info, list string) media.Info {
 // commentary does not count.
 func preferredAudio(p Plan) (media.Stream, bool) {
 	for code := range strings.FieldsFuncSeq(p.AudioLanguages, func(r rune) bool { return r == ',' }) {
-		if sound, ok := withAudioIn(p.Input, code).Audio(); ok && !sound.IsExtra() {
+		if sound, ok := withAudioIn(withoutDropped(p), code).Audio(); ok && !sound.IsExtra() {
 			return sound, true
 		}
 	}
@@ -30,9 +30,9 @@ func preferredAudio(p Plan) (media.Stream, bool) {
 // none of the languages keeps all tracks, or it would become silent.
 func withChosenAudio(p Plan) media.Info {
 	if _, ok := preferredAudio(p); ok || p.AudioLanguages == spec.NoTracks {
-		return withAudioIn(p.Input, p.AudioLanguages)
+		return withAudioIn(withoutDropped(p), p.AudioLanguages)
 	}
-	return p.Input
+	return withoutDropped(p)
 }
 
 // MainAudio returns the track that becomes the output's default or only one.
@@ -43,7 +43,7 @@ func (p Plan) MainAudio() (media.Stream, bool) {
 	if sound, ok := preferredAudio(p); ok || p.AudioLanguages == spec.NoTracks {
 		return sound, ok
 	}
-	return p.Input.Audio()
+	return withoutDropped(p).Audio()
 }
 
 // languageNotes says if a list of languages matches none of the file's tracks.

@@ -67,7 +67,7 @@ func (p Plan) Check() error {
 		return err
 	}
 	return cmp.Or(p.Video.checkCrop(), p.Video.Fields().checkTelecine(), checkBurn(p), checkListedTracks(p), checkAudioRates(p), checkSVT(p),
-		p.Video.checkLevel(), checkOutputSize(p), p.Feasible())
+		checkDroppedTracks(p), p.Video.checkLevel(), checkOutputSize(p), p.Feasible())
 }
 
 // Feasible is the part of [Plan.Check] without which FFmpeg cannot run. Attempts check only this, because an

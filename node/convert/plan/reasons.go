@@ -18,6 +18,7 @@ var (
 	becauseToSDR           = Reason{"to_sdr", "HDR is converted to SDR"}
 	becauseUnwanted        = Reason{"unwanted", "the chosen languages leave it out"}
 	becauseUnlisted        = Reason{"unlisted", "it is not among the chosen tracks"}
+	becauseRemoved         = Reason{"removed", "the options drop it"}
 	becauseAudioOnly       = Reason{"audio_only", "the format is for audio"}
 	becauseUnsupported     = Reason{"unsupported", "the format does not support it"}
 	becauseOnlyOne         = Reason{"only_one", "only one of its kind is kept"}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"malla/node/ffmpeg"
+	"malla/node/media"
 )
 
 // A file is one side of a comparison.
@@ -90,6 +91,7 @@ func (c *comparison) compareHeaders(ctx context.Context) error {
 // pairTracks matches the tracks of each kind in their order.
 func (c *comparison) pairTracks() error {
 	left, numbers := slices.Clone(c.result.Streams), map[string]int{}
+	c.removed = map[string]track{}
 	for _, in := range c.original.Streams {
 		// These are compared as a tag and as chapters.
 		if in.CodecTag == "tmcd" || in.Codec == "bin_data" && in.CodecTag == "text" && len(c.original.Chapters) > 0 {
@@ -100,7 +102,11 @@ func (c *comparison) pairTracks() error {
 			continue
 		}
 		numbers[in.kind()]++
-		name := fmt.Sprintf("%s track %d", in.kind(), numbers[in.kind()])
+		name := media.TrackLabel(in.kind(), numbers[in.kind()])
+		if c.isRemoved(in) {
+			c.removed[name] = in
+			continue
+		}
 		i := slices.IndexFunc(left, func(out track) bool { return out.kind() == in.kind() })
 		if i < 0 {
 			return differs("the result lacks %s", name)
@@ -108,7 +114,17 @@ func (c *comparison) pairTracks() error {
 		c.pairs = append(c.pairs, pair{name: name, in: in, out: left[i]})
 		left = slices.Delete(left, i, i+1)
 	}
+
+	c.original.Streams = slices.DeleteFunc(c.original.Streams, c.isRemoved)
+	isAudio := func(t track) bool { return t.kind() == "audio" }
+	if slices.ContainsFunc(slices.Collect(maps.Values(c.removed)), isAudio) && !slices.ContainsFunc(c.original.Streams, isAudio) {
+		return differs("the result lacks its last audio track")
+	}
 	return nil
+}
+
+func (c *comparison) isRemoved(t track) bool {
+	return slices.Contains(c.Removed, t.Index) && (t.kind() == "audio" || t.kind() == "subtitle")
 }
 
 // comparedInFrames lists the side data of a track that is applied to its frames, or only describes its encoding.

@@ -118,6 +118,11 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 			texts[date] = texts[date] || date != ""
 		}
 	}
+	for _, t := range c.removed { // Matroska has the tags of all tracks in one place
+		for _, value := range t.Tags {
+			texts[strings.TrimSpace(value)] = true
+		}
+	}
 	for _, chapter := range c.result.Chapters {
 		texts[strings.TrimSpace(chapter.Tags["title"])] = true
 	}
@@ -127,7 +132,13 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 		}
 	}
 	for _, x := range in {
-		if i := slices.Index(out, x); i >= 0 && x.Data != "" {
+		if _, isGone := c.removed[x.Track]; isGone {
+			continue
+		}
+		isSame := func(other media.Extra) bool {
+			return other.Name == x.Name && other.Data == x.Data && other.Text == x.Text
+		}
+		if i := slices.IndexFunc(out, isSame); i >= 0 && x.Data != "" {
 			out = slices.Delete(out, i, i+1)
 		} else if !x.Text || !texts[strings.TrimSpace(x.Data)] {
 			return differs("the result lacks the metadata %s", quoted(x.Name))

@@ -77,6 +77,12 @@ func listPackets(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, input [
 	return run, err
 }
 
+// list is [listPackets] for all of one side of the comparison.
+func (c *comparison) list(ctx context.Context, f file, lists ...listing) error {
+	_, err := listPackets(ctx, c.runner, f.Params, append(f.GuardArgs(), "-copyts", "-i", f.Source()), c.progress, lists...)
+	return err
+}
+
 func (l *packetList) readFile(path string) error {
 	listed, err := os.Open(path)
 	if err != nil {

@@ -25,8 +25,12 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 	case len(videos) > 1:
 		return differs("it has several video tracks")
 	}
-	if c.Visual && len(c.Segments) > 0 {
-		doubt, err := c.compareSealed(ctx, videos[0])
+	if c.Visual && (c.Copied || len(c.Segments) > 0) {
+		shortcut := c.compareSealed
+		if c.Copied {
+			shortcut = c.compareCopied
+		}
+		doubt, err := shortcut(ctx, videos[0])
 		if doubt == "" || err != nil {
 			return err
 		}

@@ -30,6 +30,8 @@ type Claim struct {
 	Made     media.Info
 	Visual   bool      // its video is judged by the visual score, instead of the SSIM
 	Segments []Segment // from which that video was joined, in order; may be nil
+	Copied   bool      // that video was not encoded
+	Removed  []int     // stream indexes of the original's audio and subtitles that the user wants gone
 }
 
 // A difference is the error with which a step ends the comparison.
@@ -52,9 +54,10 @@ type comparison struct {
 	runner           *ffmpeg.Runner
 	original, result file
 	pairs            []pair
-	dataTracks       []track // of the original, which may be in camera
-	camera           *file   // the result's [media.CameraFile], if it has one
-	scratch          string  // start of the paths of temporary files
+	dataTracks       []track          // of the original, which may be in camera
+	removed          map[string]track // name for users -> track of the original
+	camera           *file            // the result's [media.CameraFile], if it has one
+	scratch          string           // start of the paths of temporary files
 	progress         func(ffmpeg.Progress)
 	evidence         Evidence
 }

@@ -155,16 +155,12 @@ func (c *comparison) compareSealed(ctx context.Context, video pair) (doubt strin
 	for _, s := range c.Segments {
 		result.cuts = append(result.cuts, s.Seal.Frames)
 	}
-	list := func(f file, lists ...listing) error {
-		_, err := listPackets(ctx, c.runner, f.Params, append(f.GuardArgs(), "-copyts", "-i", f.Source()), c.progress, lists...)
-		return err
-	}
 	in, out := strconv.Itoa(video.in.Index), strconv.Itoa(video.out.Index)
 	ofOriginal := []listing{original.flagged(in)}
 	for i, unit := range headerUnits {
 		ofOriginal = append(ofOriginal, headers[i].flagged(in, "-bsf:v", "filter_units=pass_types="+unit))
 	}
-	if err := cmp.Or(list(c.original, ofOriginal...), list(c.result, result.hashed(out, video.out.Codec))); err != nil {
+	if err := cmp.Or(c.list(ctx, c.original, ofOriginal...), c.list(ctx, c.result, result.hashed(out, video.out.Codec))); err != nil {
 		return "the packets cannot be listed", unlessUnreadable(err)
 	}
 	if slices.ContainsFunc(headers, func(h packetList) bool { return !h.survivesSeeking(&original) }) {

@@ -58,7 +58,8 @@ type Options struct {
 	TargetXPSNR      float64 `json:"target_xpsnr,omitempty"`
 	PerScene         string  `json:"per_scene,omitempty"`
 
-	Preserve string `json:"preserve,omitempty"`
+	Preserve   string `json:"preserve,omitempty"`
+	DropTracks string `json:"drop_tracks,omitempty"`
 }
 
 // An optionRow defines an option. Packages plan and encode implement its effect.
@@ -462,6 +463,17 @@ var optionTable = []optionRow{
 		conflicts:  []string{"subtitle_languages"},
 		syntax:     subtitleTracks.canonical,
 		level:      10,
+	},
+	{
+		Option: Option{Name: "drop_tracks", Type: "text", Group: ExpertGroup,
+			Label: "Drop tracks", Hint: "The tracks to leave out: commentary, or a2,s1 for audio track 2 and subtitle track 1", Example: DropCommentary},
+		choice:     func(o *Options) any { return &o.DropTracks },
+		setting:    func(r *Request) any { return &r.DropTracks },
+		appliesTo:  everyVideo,
+		unaffected: both,
+		conflicts:  []string{"audio", "subtitle"},
+		syntax:     dropList,
+		level:      11,
 	},
 	{
 		Option: Option{Name: "burn_subtitles", Type: "text", Group: SubtitleGroup,

@@ -31,6 +31,7 @@ type Request struct {
 
 	AudioLanguages    string // see [parseLanguages]; empty: all
 	SubtitleLanguages string // likewise
+	DropTracks        string // see [dropList]
 	BurnSubtitles     string // see [burnSyntax]
 	CameraData        string // whether to attach [media.CameraFile]
 

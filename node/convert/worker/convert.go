@@ -72,6 +72,9 @@ func (w *Worker) encodeWhole(ctx context.Context, t *taskRun, p encode.Task) (en
 
 // storeOutput stores the final output of a job.
 func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, report encode.Report, verdict *state.Verdict) (taskOutput, error) {
+	if t.job.Replacement != nil && verdict.Objection != "" {
+		return taskOutput{}, objection(verdict.Objection)
+	}
 	blob, err := t.output.keep(ctx, p.Output)
 	if err != nil {
 		return taskOutput{}, err

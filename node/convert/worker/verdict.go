@@ -19,7 +19,7 @@ import (
 	"malla/node/media"
 )
 
-// A Judge decides whether the result of a rule's job may replace its input.
+// A Judge decides whether the result of a job may replace its input.
 type Judge interface {
 	// CheckJob returns why such a job must not run, or nil.
 	CheckJob(*state.View, *state.Job) error
@@ -66,7 +66,9 @@ type prover struct {
 
 func newProver(w *Worker, view *state.View, t *taskRun) *prover {
 	p := &prover{w: w, t: t}
-	if t.job.Replaces {
+	if t.job.Replacement != nil {
+		p.rule.Visual = true
+	} else if t.job.Replaces {
 		p.rule, _ = view.Rule(t.job.Rule)
 	}
 	return p
@@ -232,7 +234,10 @@ func (p *prover) verdict(ctx context.Context, task encode.Task, report *encode.R
 			return found, err
 		}
 		defer func(began time.Time) { t.began = began }(t.began)
-		files, claim := w.params(t, filepath.Base(task.Output), in...).Params, proof.Claim{Made: report.Output, Visual: p.rule.Visual, Segments: p.segments()}
+		files := w.params(t, filepath.Base(task.Output), in...).Params
+		claim := proof.Claim{
+			Made: report.Output, Visual: p.rule.Visual, Segments: p.segments(), Copied: t.asked.Tracks.Copied().Film, Removed: t.asked.Tracks.Removed(),
+		}
 		_, err = w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 			found, err = w.cfg.FFmpeg.Prove(ctx, files, claim, func(now ffmpeg.Progress) {
 				now.Fraction = 1 // of the encoding

@@ -87,8 +87,11 @@ func (s Stream) stream(c media.Container) media.Stream {
 		st.PixFmt = cmp.Or(profilePixels[strings.TrimSuffix(st.Profile, " Intra")], st.PixFmt)
 	case st.Type == "audio":
 		st.Samples = media.SamplesOf(st.Codec, s.SampleFmt.Word(), s.SampleBits.Count(64))
+		st.Described = s.Disposition.Blind == "1" || s.Disposition.Described == "1" || s.Disposition.Deaf == "1"
+		st.Commentary = s.Disposition.Commentary == "1"
 	case st.Type == "subtitle":
 		st.Forced, st.HearingImpaired = s.Disposition.Forced == "1", s.Disposition.Deaf == "1" || s.Disposition.Captions == "1"
+		st.Commentary = s.Disposition.Commentary == "1"
 	case st.Type == "attachment":
 		st.Codec = attachmentCodec(tagmap.Lowered(s.Tags))
 	}
@@ -120,6 +123,8 @@ func (s Stream) stream(c media.Container) media.Stream {
 			}
 		case "duration":
 			st.Duration = cmp.Or(st.Duration, value.Clock())
+		case "encoder":
+			st.Shrunk = st.Shrunk || strings.HasPrefix(string(value), media.ShrunkMark)
 		case "stereo_mode":
 			st.Stereo = stereoMode(value)
 		case "alpha_mode": // VP8 and VP9 store alpha separately

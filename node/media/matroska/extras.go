@@ -61,6 +61,9 @@ var (
 	enabledFlags = []uint64{0xb9, 0x4598} // of a track and a chapter
 )
 
+// removableKinds has the types of the tracks that users may remove.
+var removableKinds = map[uint64]string{2: "audio", 0x11: "subtitle"}
+
 // AddExtras walks through all elements of a file, except those in clusters.
 func AddExtras(x *demux.Extras) { addExtrasIn(x, 0, 0, x.File.Size) }
 
@@ -88,8 +91,10 @@ func addExtrasIn(x *demux.Extras, parent uint64, at, end int64) {
 		case !slices.Contains(master.known, id):
 			addExtra(x, master.name, id, from, at)
 		case id == idTrackEntry:
-			addExactLanguage(x, from, at)
-			addExtrasIn(x, id, from, at)
+			x.InTrack(removableKinds[numberOf(x.File.Read(from, int(min(at-from, maxTracks))), idType)], func() {
+				addExactLanguage(x, from, at)
+				addExtrasIn(x, id, from, at)
+			})
 		case isMaster:
 			addExtrasIn(x, id, from, at)
 		}

@@ -32,6 +32,9 @@ func isPadding(kind string) bool { return kind == "free" || kind == "skip" || ki
 // idleBoxes have the values with which phones say that a video is nothing special.
 var idleBoxes = map[string]string{"SDLN": "SEQ_PLAY", "smrd": "TRUEBLUE"}
 
+// removableKinds has the handlers of the tracks that users may remove.
+var removableKinds = map[string]string{"soun": "audio", "sbtl": "subtitle", "subt": "subtitle", "subp": "subtitle"}
+
 // AddExtras walks through all boxes of a file.
 func AddExtras(x *demux.Extras) { extraWalker{Extras: x}.enter("", box{to: x.File.Size}) }
 
@@ -85,6 +88,9 @@ func (w extraWalker) enter(where string, a box) {
 		switch {
 		case b.kind == "elst" && changesSpeed(w.File, b):
 			w.Unread("playback speed")
+		case a.kind == "moov" && b.kind == "trak":
+			handler := w.File.Read(find(w.File, find(w.File, b, "mdia"), "hdlr").from+8, 4)
+			w.InTrack(removableKinds[string(handler)], func() { w.enter(name, b) })
 		case slices.Contains(known, b.kind) && structure[b.kind] != "":
 			w.enter(name, b)
 		case slices.Contains(known, b.kind), idleBoxes[b.kind] != "" && string(content(w.File, b)) == idleBoxes[b.kind]:

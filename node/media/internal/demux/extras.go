@@ -12,6 +12,21 @@ import (
 type Extras struct {
 	File *binio.Reader
 	All  []media.Extra
+
+	tracks map[string]int // kind -> how many were walked
+}
+
+// InTrack calls walk, and names the next track of a kind in the extras that it adds.
+func (x *Extras) InTrack(kind string, walk func()) {
+	first := len(x.All)
+	walk()
+	if x.tracks == nil {
+		x.tracks = map[string]int{}
+	}
+	x.tracks[kind]++
+	for i := first; i < len(x.All) && kind != ""; i++ {
+		x.All[i].Track = media.TrackLabel(kind, x.tracks[kind])
+	}
 }
 
 func (x *Extras) add(one media.Extra) {
