@@ -88,7 +88,7 @@ var mayImport = map[string][]string{
 	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
-	"httpapi/cli": {"httpapi/api", "httpapi/cli/*", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
+	"httpapi/cli": {"httpapi/api", "httpapi/cli/*", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/originals",
 		"node/library", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
@@ -133,6 +133,7 @@ var mayImport = map[string][]string{
 	"node/convert/proof":   {"node/convert/visual", "node/ffmpeg", "node/media"},
 	"node/convert/encode": {"node/convert/visual", "node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
+	"node/convert/survey": {"node/convert/encode", "node/convert/replace", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media", "cluster/cgroup"},
 	"node/convert/worker": {"node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
@@ -163,11 +164,14 @@ var mayImport = map[string][]string{
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "httpapi/cli/screen", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
 
-	// The engines of commands, and what they share. None imports httpapi/cli, and no engine the other.
+	// The engines of commands, and what they share. None imports httpapi/cli, and only shrink another engine.
 	"httpapi/cli/transcode": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/local", "httpapi/cli/outcome", "httpapi/cli/screen",
 		"blobs/files", "node/filefilter", "node/library/sidecar", "node/media"}, // sidecar for the names of subtitle files, media for earlier results
 	"httpapi/cli/sync": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/fileref", "httpapi/cli/local", "httpapi/cli/screen",
 		"httpapi/migrate", "blobs/files", "cluster/state", "node/filefilter", "node/library"},
+	"httpapi/cli/shrink": {"httpapi/api", "httpapi/cli/checked", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/local", "httpapi/cli/outcome",
+		"httpapi/cli/screen", "httpapi/cli/transcode", "blobs/files", "node/filefilter", "node/library/classify", "node/originals",
+		"node/convert/replace", "node/convert/spec", "node/convert/survey"}, // it orders and explains the work without uploading a film
 	"httpapi/cli/outcome": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/local", "httpapi/cli/screen", "blobs/files"},
 	"httpapi/cli/fileref": {"httpapi/api", "httpapi/cli/screen", "blobs/files", "cluster/state", "node/library"},
 	"httpapi/cli/exit":    {"httpapi/api", "httpapi/cli/screen"},

@@ -202,6 +202,9 @@ type ConvertRequest struct {
 	KeepParts      bool   `json:"-"` // for the query parameter keep_parts, which older nodes ignore
 }
 
+// OriginalKept begins the objection of a job, and the detail of a refused request whose result could not replace its input.
+const OriginalKept = state.OriginalKept
+
 // Replace has the terms on which the result of a ConvertRequest may replace its input. The client does the replacing.
 type Replace struct {
 	MinSaving        *int `json:"min_saving_percent,omitempty"` // 0 to 99; default: 20, or any size if the video is copied

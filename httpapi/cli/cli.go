@@ -5,7 +5,7 @@
 // [Options] to the parser, runs the command that [Parse] selects with [NewEnv], and exits with the
 // code returned by [Report].
 //
-// The work of transcode is in package transcode, and that of put and get in package sync.
+// The work of transcode is in package transcode, that of shrink in package shrink, and that of put and get in package sync.
 //
 // Commands print text for people by default. With --json they print one JSON document, or one per
 // line if they keep running. Everything but the result goes to standard error.
@@ -77,7 +77,8 @@ type Commands struct {
 	Backup   BackupCmd   `cmd:"" help:"Back up the mesh, with or without its files (administrators)."`
 	Health   HealthCmd   `cmd:"" help:"Check the health of a node and report it in the exit code."`
 
-	Transcode TranscodeCmd `cmd:"" help:"Encode a local file or folder on all your machines."`
+	Transcode TranscodeCmd    `cmd:"" help:"Encode a local file or folder on all your machines."`
+	Shrink    ShrinkFolderCmd `cmd:"" help:"Replace the films in a local folder with smaller ones that look the same."`
 
 	Help       helpCmd       `cmd:"" help:"List the commands, or show the help of one."`
 	Completion CompletionCmd `cmd:"" help:"Print a shell completion script."`
@@ -91,6 +92,7 @@ func New(known api.Conversions) Commands {
 	return Commands{
 		Convert: ConvertCmd{Flags: optionFlags(known), known: known}, Transcode: TranscodeCmd{Flags: optionFlags(known), known: known},
 		Presets: PresetsCmd{Save: PresetsSaveCmd{Flags: optionFlags(known)}},
+		Shrink:  ShrinkFolderCmd{Flags: optionFlags(shrinkOptions(known)), known: known},
 	}
 }
 

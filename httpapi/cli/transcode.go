@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -106,11 +105,10 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 
 	mesh, code := transcode.Mesh{Client: s.Client}, ""
 	if s.Client == nil {
-		node, failed := c.startNode(env)
+		node, failed := startNode(env, s, local.ShortHash(local.Key(c.Source), local.Key(c.Destination)), c.Invite && !c.DryRun)
 		if failed != nil {
-			return fmt.Errorf("start a temporary node: %w", failed)
+			return failed
 		}
-		s.Client = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}
 		mesh, code = transcode.Mesh{Client: s.Client, Temporary: true, Files: node.Files}, node.Code
 		defer func() {
 			mayHaveSkipped := err != nil || c.Estimate || c.DryRun // this command may not have got to the earlier work
@@ -139,17 +137,26 @@ func (c *TranscodeCmd) learnPreset(env *Env, s *session) error {
 	if c.Purpose == "" {
 		return nil
 	}
+	p, err := savedPreset(env, s, c.Purpose)
+	if p != nil {
+		c.known.Purposes = slices.Insert(c.known.Purposes, 0, api.Purpose{Name: c.Purpose, Format: p.Format})
+		c.savedOptions = string(p.Options)
+	}
+	return err
+}
+
+// savedPreset returns the preset with a name, or nil if there is none or it is built in.
+func savedPreset(env *Env, s *session, name string) (found *api.Preset, _ error) {
 	all, err := s.Presets(env.ctx)
 	if api.Transient(err) { // an older mesh has no presets
-		return err
+		return nil, err
 	}
 	for _, p := range all {
-		if p.HasName(c.Purpose) && p.Source != api.BuiltInPreset {
-			c.known.Purposes = slices.Insert(c.known.Purposes, 0, api.Purpose{Name: c.Purpose, Format: p.Format})
-			c.savedOptions = string(p.Options)
+		if p.HasName(name) && p.Source != api.BuiltInPreset {
+			found = &p
 		}
 	}
-	return nil
+	return found, nil
 }
 
 // formatAliases maps other common extensions to their formats.

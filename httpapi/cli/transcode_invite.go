@@ -10,21 +10,25 @@ import (
 
 	"malla/httpapi/api"
 	"malla/httpapi/cli/exit"
-	"malla/httpapi/cli/local"
 )
 
-// startNode starts the node for a command without a mesh, and says how more machines could help.
-func (c TranscodeCmd) startNode(env *Env) (TempNode, error) {
+// startNode starts the node for a command without a mesh, and gives the session its client. It says how more machines could help.
+func startNode(env *Env, s *session, key string, invites bool) (TempNode, error) {
 	start := env.StartNode
 	if url, runs := nodeNearby(env); runs {
 		fmt.Fprintf(env.Stderr, "A node runs at %[1]s, but you have not logged in, so its mesh does not encode. To use it: malla login --server %[1]s\n", url)
-	} else if !c.Invite {
+	} else if !invites {
 		fmt.Fprintln(env.Stderr, "No server is configured, so only this machine encodes. To add other computers, use --invite.")
 	}
-	if c.Invite && !c.DryRun && env.StartInvitingNode != nil {
+	if invites && env.StartInvitingNode != nil {
 		start = env.StartInvitingNode
 	}
-	return start(env.ctx, local.ShortHash(local.Key(c.Source), local.Key(c.Destination)))
+	node, err := start(env.ctx, key)
+	if err != nil {
+		return TempNode{}, fmt.Errorf("start a temporary node: %w", err)
+	}
+	s.Client = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}
+	return node, nil
 }
 
 // nodeNearby returns the URL of the node that malla serve would start here, and whether that runs.

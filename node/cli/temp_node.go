@@ -140,7 +140,12 @@ func startAndSignIn(ctx context.Context, n *node.Node, data string) (string, err
 	} else {
 		_, err = client.Login(ctx, "transcode", password)
 	}
-	return client.Token, err
+	if err != nil {
+		return "", err
+	}
+	_ = client.RemoveToken(ctx, "command")                                                                    // of an earlier run, if there was one
+	lasting, err := client.AddToken(ctx, api.NewScriptToken{Name: "command", Scopes: []string{"everything"}}) // a session ends after a week
+	return lasting.Token, err
 }
 
 // lockTempNode creates the folder of a temporary node, and keeps other commands out of it.

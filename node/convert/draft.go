@@ -58,7 +58,7 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 		if d.plan, err = replace.Plan(request, info); err != nil {
 			return nil, err
 		}
-		d.replacement = &state.Replacement{MaxPercent: replace.MaxPercent(d.plan, ask.MinSaving), AllowsHelpers: ask.AllowsHelpers}
+		d.replacement = &state.Replacement{MaxPercent: replace.MaxPercent(!d.plan.EncodesVideo(), ask.MinSaving), AllowsHelpers: ask.AllowsHelpers}
 	}
 	return d, d.describe(item)
 }

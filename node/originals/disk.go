@@ -181,7 +181,7 @@ func (d disk) swap(from string, old Source) error {
 	if err != nil {
 		return err
 	}
-	if !old.looksLike(displaced) {
+	if !old.LooksLike(displaced) {
 		return errors.Join(ErrChanged, exchange())
 	}
 	return nil

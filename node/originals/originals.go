@@ -1,4 +1,4 @@
-// Package originals replaces a file where it lies, keeps its original for a while, and puts that back. It knows no media.
+// Package originals replaces a file where it lies, keeps its original for a while, and puts that back.
 //
 // Each replacement has a folder in [Folder], beside the file. That folder has the original under its own name, and a record.
 // So it moves with the file's folder, and any computer can use it.

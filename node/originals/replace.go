@@ -208,7 +208,7 @@ func (d disk) putBeside(k Kept, source Source) error {
 		return d.moveByCopying(k, source)
 	}
 	moved, err := os.Lstat(k.Path())
-	if err != nil || source.looksLike(moved) {
+	if err != nil || source.LooksLike(moved) {
 		return err
 	}
 	if err := d.renameNew(k.Path(), source.Path); err != nil { // it has arrived in the last instant

@@ -46,9 +46,10 @@ func (s Source) Check() error {
 }
 
 // isSame reports whether a file is the source, and has its size and its date. Links and renames change neither.
-func (s Source) isSame(now fs.FileInfo) bool { return os.SameFile(s.Info, now) && s.looksLike(now) }
+func (s Source) isSame(now fs.FileInfo) bool { return os.SameFile(s.Info, now) && s.LooksLike(now) }
 
-func (s Source) looksLike(now fs.FileInfo) bool {
+// LooksLike reports whether a file has the size and the date of the source.
+func (s Source) LooksLike(now fs.FileInfo) bool {
 	return now.Size() == s.Info.Size() && now.ModTime().Equal(s.Info.ModTime())
 }
 
@@ -56,4 +57,9 @@ func (s Source) looksLike(now fs.FileInfo) bool {
 func (s Source) isUntouched(now fs.FileInfo) bool {
 	before, after := times.Get(s.Info), times.Get(now)
 	return s.isSame(now) && (!before.HasChangeTime() || before.ChangeTime().Equal(after.ChangeTime()))
+}
+
+// IsOnSameDisk reports whether two looks at a path have found it on one file system.
+func IsOnSameDisk(path string, before, now fs.FileInfo) bool {
+	return deviceOf(path, before) == deviceOf(path, now)
 }

@@ -66,7 +66,7 @@ func (Judge) CheckJob(v *state.View, j *state.Job) error {
 func (Judge) Foresee(j *state.Job, f worker.Forecast) (objection string) {
 	switch in := j.Input.Content.Blob.Size; {
 	case !savesEnough(j, f.Bytes):
-		return kept("the result would probably have at least %d %% of its size, and may have at most %d %%", 100*f.Bytes/max(1, in), maxPercent(j))
+		return kept("%s", replace.TooLarge("would probably have at least", 100*f.Bytes/max(1, in), maxPercent(j)))
 	case f.Difference != "":
 		return kept("%s", f.Difference)
 	case 2*len(f.Poor) > f.Samples:
@@ -83,7 +83,7 @@ func (Judge) Verdict(r *state.ConversionRule, j *state.Job, result worker.Result
 	in := j.Input.Content
 	verdict := &state.Verdict{For: state.FileVersion{ID: j.Input.Media, SHA256: in.Blob.SHA256}}
 	if !savesEnough(j, result.Bytes) {
-		verdict.Objection = kept("the result has %d %% of its size, and may have at most %d %%", 100*result.Bytes/max(1, in.Blob.Size), maxPercent(j))
+		verdict.Objection = kept("%s", replace.TooLarge("has", 100*result.Bytes/max(1, in.Blob.Size), maxPercent(j)))
 		return verdict, nil
 	}
 	if verdict.Objection = objectionToNotes(j, result.Notes); verdict.Objection != "" {
@@ -120,6 +120,9 @@ func objectionToNotes(j *state.Job, more []note.Note) string {
 	notes := slices.Clone(more)
 	for _, n := range j.DetailedNotes() {
 		notes = append(notes, note.Note(n))
+	}
+	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Lost && note.IsDamage(n.Code) }); i >= 0 {
+		return kept("%s", replace.Damaged(notes[i].Text))
 	}
 	if loss := replace.FirstLoss(notes); loss != "" {
 		return kept("the result differs. %s", loss)

@@ -59,5 +59,9 @@ func (b *Board) batchForecast(now time.Time) string {
 	if in == 0 || out == 0 {
 		return frameRate(fps)
 	}
-	return list(frameRate(fps), size(b.Batch.Bytes)+" to about "+size(int64(float64(b.Batch.Bytes)*float64(out)/float64(in))))
+	saved := ""
+	if b.Batch.Replaces {
+		saved = size(max(0, b.Batch.InputSize-b.Batch.OutputSize)) + " saved"
+	}
+	return list(frameRate(fps), saved, size(b.Batch.Bytes)+" to about "+size(int64(float64(b.Batch.Bytes)*float64(out)/float64(in))))
 }

@@ -12,6 +12,8 @@ type Board struct {
 	Transfers bool  // each file is uploaded, and its result downloaded
 	Batch     Batch // of all files, also those that are not on the board
 
+	Step string // if not empty, it is shown instead of conversions
+
 	files  []*File // oldest first
 	lanes  []*lane
 	voters struct{ up, all int }
@@ -26,6 +28,7 @@ type Batch struct {
 	Incomplete            int   // results
 	Bytes                 int64 // of the sources, without those that were skipped or failed
 	InputSize, OutputSize int64 // of the converted files
+	Replaces              bool  // the results replace their sources
 }
 
 // A File is one conversion on a board.

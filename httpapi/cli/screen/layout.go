@@ -21,6 +21,8 @@ const (
 func (b *Board) Lines(now time.Time, width, height int) []string {
 	var head, brief, rows, segments []string
 	switch {
+	case b.Step != "":
+		head = []string{b.Step}
 	case b.isBatch():
 		head, rows = b.batchHead(now, width), b.fileRows(now, width)
 		brief = rows[:min(1, len(rows))]
@@ -64,6 +66,9 @@ func (b *Board) Lines(now time.Time, width, height int) []string {
 func (b *Board) Summary(now time.Time) (lines []string) {
 	if b.isBatch() {
 		lines = append(lines, list(b.batchCount(), b.batchTimeLeft(now), b.batchForecast(now)))
+	}
+	if b.Step != "" {
+		return []string{b.Step}
 	}
 	for _, f := range b.files[:min(len(b.files), 3)] {
 		details := list(b.activity(f), b.timeLeft(f, now), f.forecast(now))

@@ -37,7 +37,7 @@ func (h *headStart) take() (job string) {
 
 // mayBeginEarly reports whether the source is sent to be converted.
 func (f *conversion) mayBeginEarly() bool {
-	return !f.opts.Request.Estimate && !f.dry && f.unreviewed == nil
+	return !f.opts.Request.Estimate && !f.dry && f.unreviewed == nil && f.film == nil
 }
 
 // beginEarly requests the conversion of an input that may turn out wrong. It returns the ID of the job, or "".

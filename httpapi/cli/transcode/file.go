@@ -19,6 +19,7 @@ import (
 type conversion struct {
 	*Transcoder
 	filePair
+	film       *Film            // only for a [Replacer]
 	candidates []api.KnownInput // files of the same size in the mesh
 	replaces   fs.FileInfo      // what is at the destination; nil if nothing
 
@@ -45,10 +46,10 @@ type conversion struct {
 	mark       reviewMark    // for the next record
 }
 
-var (
-	errSourceChanged = errors.New("it changed during the conversion: run the command again when it is complete")
-	errResultGone    = errors.New("the mesh no longer has the result: run the command again")
-)
+// ErrSourceChanged means that a source is not what the mesh has converted.
+var ErrSourceChanged = errors.New("it changed during the conversion: run the command again when it is complete")
+
+var errResultGone = errors.New("the mesh no longer has the result: run the command again")
 
 // convert makes the destination. [nextStep] decides what follows each attempt.
 func (f *conversion) convert(ctx context.Context) (api.Job, error) {
@@ -107,7 +108,10 @@ func (f *conversion) awaitSpace(ctx context.Context) {
 // request returns the request to convert an input of the mesh.
 func (f *conversion) request(input string) api.ConvertRequest {
 	ask := f.opts.Request
-	_, ask.Key = f.records.place(f.to)
+	ask.Key = recordName(f.to)
+	if f.film != nil {
+		ask.OutputFormat = f.film.Format
+	}
 	ask.InputFile, ask.Subtitles = input, f.subtitles
 	return ask
 }
@@ -154,7 +158,7 @@ func (f *conversion) finish(ctx context.Context, id string) (job api.Job, err er
 
 		err = f.checkSource(ctx)
 		if job.InputSHA256 != f.source.SHA256 {
-			err = errSourceChanged
+			err = ErrSourceChanged
 		}
 		needsServedFile := f.input.Served && !job.Ended()
 		if err == nil && needsServedFile && time.Since(looked) > 3*time.Second {
@@ -171,6 +175,8 @@ func (f *conversion) finish(ctx context.Context, id string) (job api.Job, err er
 		return job, outcome.JobError(job)
 	case job.Expected != nil:
 		return job, nil
+	case f.checkProof(job) != nil:
+		return job, f.checkProof(job)
 	case job.Result == nil:
 		return job, errResultGone
 	case job.Segments == 0:

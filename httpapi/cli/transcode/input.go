@@ -52,7 +52,7 @@ func (f *conversion) checkSource(ctx context.Context) error {
 		f.unreadable = now
 		return ctx.Err()
 	} else if !same {
-		return cmp.Or(ctx.Err(), errSourceChanged)
+		return cmp.Or(ctx.Err(), ErrSourceChanged)
 	}
 	f.source.Written, f.source.Changed = now.Written, now.Changed
 	return nil
@@ -169,7 +169,7 @@ type readError struct{ error }
 func (r sourceReader) Read(p []byte) (int, error) {
 	n, err := r.ReadSeeker.Read(p)
 	if err == io.EOF { // an upload stops at its size
-		err = errSourceChanged
+		err = ErrSourceChanged
 	}
 	if err != nil {
 		r.fail(&readError{err})

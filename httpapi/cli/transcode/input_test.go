@@ -25,8 +25,8 @@ func TestTranscodeTakesAnUnreadableSourceForARemovedOne(t *testing.T) {
 	}
 	lays(t, from+".new", []byte("changed"))
 	f.from += ".new"
-	if err := f.checkSource(t.Context()); !errors.Is(err, errSourceChanged) {
-		t.Errorf("got %v for another size, want %v", err, errSourceChanged)
+	if err := f.checkSource(t.Context()); !errors.Is(err, ErrSourceChanged) {
+		t.Errorf("got %v for another size, want %v", err, ErrSourceChanged)
 	}
 }
 

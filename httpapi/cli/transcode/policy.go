@@ -44,7 +44,7 @@ type situation struct {
 func nextStep(last step, s situation) step {
 	status := api.StatusOf(s.err)
 	fullDiskHere := s.inPlace && s.job.LacksSpace()
-	hopeless := s.job.Canceled || fullDiskHere || errors.Is(s.err, errSourceChanged)
+	hopeless := s.job.Canceled || fullDiskHere || errors.Is(s.err, ErrSourceChanged)
 	failed := s.job.Status == api.Failed && !hopeless // so its segments or another attempt may help
 	failedHalfway := failed && s.job.SegmentsDone > 0
 

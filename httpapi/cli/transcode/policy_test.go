@@ -31,7 +31,7 @@ func TestNextStepAfterAnAttempt(t *testing.T) {
 		{"an interrupt after saving keeps nothing", firstAttempt, situation{job: done, interrupted: true}, cleanUp},
 		{"a failure of a fresh upload is final", firstAttempt, situation{job: failed, err: broken, severalFiles: true}, cleanUp},
 		{"a canceled job is not repeated", firstAttempt, situation{job: canceled, err: broken, reused: true}, cleanUp},
-		{"a changed source is not repeated", firstAttempt, situation{job: halfway, err: errSourceChanged, reused: true}, cleanUp},
+		{"a changed source is not repeated", firstAttempt, situation{job: halfway, err: ErrSourceChanged, reused: true}, cleanUp},
 
 		{"a reused input with segments is sent again", firstAttempt, situation{job: halfway, err: broken, reused: true}, restoreInput},
 		{"but not one that is read in place", firstAttempt, situation{job: halfway, err: broken, reused: true, inPlace: true}, keepWork},

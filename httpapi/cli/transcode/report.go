@@ -86,7 +86,7 @@ func newReporter(out console.Output, plan *Plan) *reporter {
 	return &reporter{
 		display: screen.NewDisplay(progress, progress),
 		out:     out,
-		folder:  plan.sourceInfo.IsDir(),
+		folder:  plan.sourceInfo != nil && plan.sourceInfo.IsDir(),
 		began:   time.Now(),
 		noticed: map[string]bool{},
 		total:   Summary{Nodes: map[string]int{}},
@@ -296,7 +296,7 @@ func (r *reporter) estimated(pair filePair, job *api.Job) {
 // announceLosses prints what a job that was just queued is known to lose, and how to avoid it. Whatever it cannot
 // learn now is among the notes of the result.
 func (f *conversion) announceLosses(ctx context.Context, id, input string) {
-	if f.report.out.JSON {
+	if f.report.out.JSON || f.film != nil {
 		return
 	}
 	job, err := f.client.Job(ctx, id)

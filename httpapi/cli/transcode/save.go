@@ -75,7 +75,10 @@ func (f *conversion) checkDestination(ctx context.Context) (finished bool, err e
 	return false, fmt.Errorf("%s exists: add --overwrite to replace it", f.to)
 }
 
-var errWrittenMeanwhile = errors.New("another program has written it meanwhile")
+var (
+	errWrittenMeanwhile = errors.New("another program has written it meanwhile")
+	errPartRemoved      = errors.New("another program has removed its temporary file")
+)
 
 // A saveError is a failure to write a result that the mesh still has.
 type saveError struct{ error }
@@ -86,8 +89,9 @@ func (e *saveError) Unwrap() error { return e.error }
 func (f *conversion) save(ctx context.Context, result api.TempFile) error {
 	err := f.writeResult(ctx, result)
 	fromMesh := errors.Is(err, errResultGone) || errors.Is(err, errResultAway) || api.StatusOf(err) != 0
+	_, refused := errors.AsType[commitError](err)
 	switch {
-	case err == nil, fromMesh, errors.Is(err, errSourceChanged):
+	case err == nil, fromMesh, refused, errors.Is(err, ErrSourceChanged):
 		return err
 	case errors.Is(err, errWrittenMeanwhile) && f.inPlace != nil: // its work would stay beside that file
 		return fmt.Errorf("cannot write %s: %w", f.to, err)
@@ -111,10 +115,12 @@ func (f *conversion) writeResult(ctx context.Context, result api.TempFile) error
 	} else {
 		err = f.download(ctx, result, part)
 	}
-	if err == nil {
+	if err == nil && f.film != nil {
+		err = f.handOver(ctx, result, part)
+	} else if err == nil {
 		err = f.commit(ctx, result, part)
 	}
-	if err != nil {
+	if _, handedOver := errors.AsType[commitError](err); err != nil && !handedOver { // another command may have the name by now
 		os.Remove(part.Name())
 	}
 	return err
@@ -183,7 +189,7 @@ func (f *conversion) commit(ctx context.Context, result api.TempFile, part *os.F
 		return err
 	}
 	if now, _ := os.Lstat(part.Name()); !os.SameFile(now, info) {
-		return errors.New("another program has removed its temporary file")
+		return errPartRemoved
 	}
 	if now, err := os.Lstat(f.to); err == nil && !f.isReplaceable(now) {
 		return errWrittenMeanwhile

@@ -1,7 +1,8 @@
 // Package transcode converts files of this machine on a mesh, and writes the results to this machine. It never changes a source.
 //
 // Call [NewPlan] with the source and the destination, [New] with the options, [Transcoder.Connect] with the mesh, and then
-// [Transcoder.Run] or [Transcoder.DryRun]. Records of finished files let a later run skip them.
+// [Transcoder.Run] or [Transcoder.DryRun]. Records of finished files let a later run skip them. A [Replacer] is for a caller that
+// replaces the sources itself.
 package transcode
 
 import (
@@ -9,7 +10,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 
@@ -84,25 +84,30 @@ const lookAhead = 1000
 
 // New returns a transcoder, or an error if the options do not fit the plan.
 func New(plan *Plan, opts Options) (*Transcoder, error) {
+	t, ask := newTranscoder(plan, opts), opts.Request
+	plan.format, plan.extensions, plan.records = ask.OutputFormat, opts.Conversions.Extensions, t.records
+
+	t.findsDamage = canPreserve(opts.Conversions) // both came with one release
+	t.reviews = ask.Purpose == saveSpace && opts.PresetOptions == "" && canPreserve(opts.Conversions)
+	return t, checkSubtitles(opts, plan)
+}
+
+func newTranscoder(plan *Plan, opts Options) *Transcoder {
 	ask := opts.Request
 	t := &Transcoder{
 		opts:    opts,
 		plan:    plan,
 		recipe:  local.ShortHash(ask.OutputFormat, ask.Purpose+opts.PresetOptions, string(ask.Options)),
 		finder:  &subtitleFinder{extensions: opts.Conversions.Extensions},
-		records: &recordStore{},
+		records: &recordStore{local.RecordsIn(opts.StateDir, "transcoded")},
 		report:  newReporter(opts.Output, plan),
 		sending: semaphore.NewWeighted(uploadLanes),
 		company: semaphore.NewWeighted(mostFiles),
 	}
 	if opts.StateDir != "" {
-		t.records.dir, t.uploads = filepath.Join(opts.StateDir, "transcoded"), local.UploadsIn(opts.StateDir)
+		t.uploads = local.UploadsIn(opts.StateDir)
 	}
-	plan.format, plan.extensions, plan.records = ask.OutputFormat, opts.Conversions.Extensions, t.records
-
-	t.findsDamage = canPreserve(opts.Conversions) // both came with one release
-	t.reviews = ask.Purpose == saveSpace && opts.PresetOptions == "" && canPreserve(opts.Conversions)
-	return t, checkSubtitles(opts, plan)
+	return t
 }
 
 // Connect chooses the mesh. It finds wrong options and missing rights before anything is uploaded.
@@ -130,9 +135,7 @@ func (t *Transcoder) Run(ctx context.Context) (err error) {
 	if t.report.files, t.report.bytes, err = t.plan.prepare(ctx); err != nil {
 		return err
 	}
-	nodes, _ := t.client.Nodes(ctx) // a token may not be allowed to ask; the window has defaults
-	usage, _ := t.client.Usage(ctx)
-	t.window = newWindow(nodes, usage)
+	t.sizeWindow(ctx)
 
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -163,6 +166,12 @@ func (t *Transcoder) Run(ctx context.Context) (err error) {
 		t.report.notice(t.resumeHint())
 	}
 	return err
+}
+
+func (t *Transcoder) sizeWindow(ctx context.Context) {
+	nodes, _ := t.client.Nodes(ctx) // a token may not be allowed to ask; the window has defaults
+	usage, _ := t.client.Usage(ctx)
+	t.window = newWindow(nodes, usage)
 }
 
 // showProgress shows the progress until ctx ends or hide is called.

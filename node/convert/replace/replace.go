@@ -29,9 +29,34 @@ const (
 	ErrNothingToChange Objection = "it has no track to remove"
 )
 
+// The state stores only the text of an objection. These words show its kind.
+const (
+	sizeWords   = " % of its size, and may have at most "
+	damageWords = "it is damaged"
+)
+
+// TooLarge returns the objection to a result with a size in percent of its original. verb is "has", or more careful.
+func TooLarge(verb string, percent, most int64) Objection {
+	return Objection(fmt.Sprintf("the result %s %d%s%d %%", verb, percent, sizeWords, most))
+}
+
+// Damaged returns the objection to a file with a note about its damage.
+func Damaged(text string) Objection {
+	return Objection(damageWords + ". " + strings.TrimSuffix(text, "."))
+}
+
+// IsAboutSize reports whether an objection is from [TooLarge].
+func (o Objection) IsAboutSize() bool { return strings.Contains(string(o), sizeWords) }
+
+// IsAboutDamage reports whether an objection is from [Damaged].
+func (o Objection) IsAboutDamage() bool { return strings.HasPrefix(string(o), damageWords) }
+
 func objection(format string, args ...any) error {
 	return Objection(strings.TrimSuffix(fmt.Sprintf(format, args...), "."))
 }
+
+// TrackOptions names the options with which users may remove tracks.
+const TrackOptions = "audio_languages, subtitle_languages, drop_tracks"
 
 // HarmlessOptions names those that [IsHarmless] accepts.
 const HarmlessOptions = "video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, " +
@@ -81,8 +106,8 @@ func ForFilms(r spec.Request) (spec.Request, error) {
 	case r.AudioLanguages == spec.NoTracks:
 		return refuse("options.audio_languages", "cannot be none, because a film never loses its last audio track; name a language")
 	case !IsHarmless(rest):
-		return refuse("purpose", "this preset or these options would lose something. Choose save-space or av1, or use only audio_languages, "+
-			"subtitle_languages, drop_tracks, "+HarmlessOptions)
+		return refuse("purpose", "this preset or these options would lose something. Choose save-space or av1, or use only "+
+			TrackOptions+", "+HarmlessOptions)
 	case r.MustCopyVideo() && rest.Options == r.Options:
 		return refuse("options.video_codec", "a copy saves nothing; add audio_languages, subtitle_languages or drop_tracks")
 	}
@@ -167,11 +192,11 @@ func FirstLoss(notes []note.Note) string {
 }
 
 // MaxPercent returns how large a result may be, in percent of its original, or 0 for any size. minSaving is nil unless the user has chosen it.
-func MaxPercent(p plan.Plan, minSaving *int) int {
+func MaxPercent(copiesVideo bool, minSaving *int) int {
 	switch {
 	case minSaving != nil:
 		return 100 - *minSaving
-	case !p.EncodesVideo():
+	case copiesVideo:
 		return 0
 	}
 	return 100 - DefaultMinSaving

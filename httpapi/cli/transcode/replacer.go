@@ -1,0 +1,125 @@
+package transcode
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"malla/blobs/files"
+	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
+)
+
+// A Replacer makes results that are proved able to replace their sources. Its caller chooses the files, replaces them, and
+// reports on them. It is safe for concurrent use.
+type Replacer struct{ t *Transcoder }
+
+// A Film is a source for a [Replacer].
+type Film struct {
+	Path, NewPath string
+	Size          int64
+	Format        string
+
+	// Commit gets the complete result, under a hidden name beside the source. What it leaves there is removed.
+	Commit func(result string) error
+}
+
+// An Objection says why the mesh has made no result that could replace a film, as a clause for users.
+type Objection string
+
+func (o Objection) Error() string { return string(o) }
+
+func objectionIn(text string) Objection {
+	return Objection(strings.TrimSuffix(strings.TrimPrefix(text, api.OriginalKept), "."))
+}
+
+// NewReplacer connects to a mesh. opts.Request must have Replace. It shows the progress of each film on the display, where the
+// caller removes it by its path.
+func NewReplacer(ctx context.Context, mesh Mesh, opts Options, display *screen.Display) (*Replacer, error) {
+	if !slices.ContainsFunc(opts.Conversions.Options, func(o api.OptionText) bool { return o.Name == "drop_tracks" }) { // both came with one release
+		return nil, fmt.Errorf("%s is too old for malla shrink: upgrade it, or log out to use only this machine", mesh.Client.Answered())
+	}
+	t := newTranscoder(&Plan{}, opts)
+	t.report.display, t.report.files = display, mostFiles
+	if err := t.Connect(ctx, mesh); err != nil {
+		return nil, err
+	}
+	t.sizeWindow(ctx)
+	display.Update(func(b *screen.Board) { b.Transfers = t.inPlace == nil })
+	return &Replacer{t}, nil
+}
+
+// Enter waits until the mesh has room for another film of that size. Call leave when it has ended.
+func (r *Replacer) Enter(ctx context.Context, size int64) (leave func(), err error) {
+	return r.t.window.enter(ctx, size)
+}
+
+// Replace converts a film, and calls its Commit. The error may be an [Objection], or wrap that of Commit or [ErrSourceChanged].
+func (r *Replacer) Replace(ctx context.Context, film Film) (api.Job, error) {
+	f := &conversion{Transcoder: r.t, filePair: filePair{from: film.Path, to: film.NewPath, size: film.Size}, film: &film}
+	known, err := r.t.findInputs(ctx, []*conversion{f})
+	if err != nil {
+		return api.Job{}, err
+	}
+	f.candidates = known[f.size]
+
+	job, err := f.convert(ctx)
+	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Field == "replace" && strings.Contains(problem.Detail, api.OriginalKept) {
+		_, text, _ := strings.Cut(problem.Detail, api.OriginalKept)
+		err = objectionIn(text)
+	}
+	return job, err
+}
+
+// Resumable is like [Transcoder.Resumable].
+func (r *Replacer) Resumable() bool { return r.t.Resumable() }
+
+// ResumeHint tells users how to resume.
+func (r *Replacer) ResumeHint() string { return r.t.resumeHint() }
+
+// checkProof returns an error unless a completed job may replace the source, if that is its purpose.
+func (f *conversion) checkProof(job api.Job) error {
+	switch {
+	case f.film == nil || job.Proved:
+		return nil
+	case job.Objection != "":
+		return objectionIn(job.Objection)
+	}
+	return errors.New("the mesh has not compared the result with it: upgrade all nodes")
+}
+
+// A commitError is an error of [Film].Commit. Another attempt could not use the result.
+type commitError struct{ error }
+
+func (e commitError) Unwrap() error { return e.error }
+
+// handOver gives a complete result to [Film].Commit, under a name that no other command takes for a leftover.
+func (f *conversion) handOver(ctx context.Context, result api.TempFile, part *os.File) error {
+	if err := f.checkSource(ctx); err != nil {
+		return err
+	}
+	path := strings.TrimSuffix(part.Name(), "part") + strings.ToLower(rand.Text()[:8]) + ".part"
+	if err := files.Rename(part.Name(), path); err != nil {
+		return err
+	}
+	defer os.Remove(path)
+
+	written, err := part.Stat()
+	if err != nil {
+		return err
+	}
+	if named, _ := os.Lstat(path); !os.SameFile(named, written) || written.Size() != result.Size {
+		return errPartRemoved
+	}
+	if err := part.Close(); err != nil { // a share may report only now that it could not write
+		return err
+	}
+	if err := f.film.Commit(path); err != nil {
+		return commitError{err}
+	}
+	return nil
+}
