@@ -66,6 +66,7 @@ type Error struct {
 	Crashed    bool // see [Error.Crash]
 	exhausting bool
 	Unstarted  bool // FFmpeg ended before it read its input
+	Unknown    bool // of [NotMedia]: the container can be read, but FFmpeg recognises no video or audio in it
 }
 
 func (e *Error) Error() string { return e.Msg }

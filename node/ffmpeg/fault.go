@@ -70,10 +70,10 @@ func lowMemory(ctx context.Context) bool {
 	return err == nil && total-used < MaxAlloc
 }
 
-// diskError reads the whole file at path and returns any I/O error. FFmpeg cannot be trusted
+// DiskError reads the whole file at path and returns any I/O error. FFmpeg cannot be trusted
 // here: it reports "Input/output error" for many truncated files, and may mistake a disk error for
 // the end of the file.
-func diskError(ctx context.Context, path string) error {
+func DiskError(ctx context.Context, path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("read again: %w", err)

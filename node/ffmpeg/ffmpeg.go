@@ -43,6 +43,9 @@ type Config struct {
 
 	LowPriority bool // conversions give way to the other programs on this machine
 
+	// Pieces is the absolute path of the folder into which a spliced file is split to probe or read it. Empty: that of the file.
+	Pieces string
+
 	// Reserve sets disk space aside for the pieces of a spliced file and its joined copy. It may be nil.
 	Reserve func(bytes int64) (release func(), err error)
 }
@@ -82,6 +85,7 @@ type Runner struct {
 	log      *slog.Logger
 	limits   Limits
 	reserve  func(bytes int64) (release func(), err error) // may be nil
+	pieces   string                                        // see [Config].Pieces
 	policy   atomic.Pointer[Policy]
 
 	hardware Hardware
@@ -99,7 +103,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 		cfg.Tools = &tools
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve}
+	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve, pieces: cfg.Pieces}
 	r.hardware.tools, r.hardware.log = r.tools, r.log
 	r.encoding = r.tools.launch()
 	r.encoding.lowPriority = cfg.LowPriority

@@ -102,13 +102,27 @@ var startLine = regexp.MustCompile(`non-existing [PS]PS|no frame!|decode_slice_h
 // Complains reports whether a log has any error of a demuxer or a decoder. Only a more verbose run can tell whether that is damage.
 func Complains(log string, info media.Info) bool {
 	for line := range strings.SplitSeq(log, "\n") {
-		source, level := sourceOf(line)
-		decoder := slices.Contains(media.VideoDecoders, source) || slices.Contains(media.AudioDecoders, source)
-		if decoder && level == "" && !harmlessLine.MatchString(line) && !startLine.MatchString(line) || CulpritOf(line, info) != "" {
+		if SuspectOf(line, info) != "" {
 			return true
 		}
 	}
 	return false
+}
+
+// SuspectOf is like [CulpritOf], but also counts the errors after which a decoder goes on as if its frame were right.
+func SuspectOf(line string, info media.Info) Culprit {
+	if culprit := CulpritOf(line, info); culprit != "" {
+		return culprit
+	}
+	switch source, level := sourceOf(line); {
+	case level != "" || harmlessLine.MatchString(line) || startLine.MatchString(line):
+		return ""
+	case slices.Contains(media.VideoDecoders, source):
+		return VideoDecoder
+	case slices.Contains(media.AudioDecoders, source) && !slices.ContainsFunc(info.Streams, HasSilencePackets):
+		return AudioDecoder
+	}
+	return ""
 }
 
 // sourceOf returns the name of the part of FFmpeg that has logged a line, and the level unless that is "error".

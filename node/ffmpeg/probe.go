@@ -76,7 +76,7 @@ func (r *Runner) probeFile(ctx context.Context, path string) (media.Info, error)
 func (r *Runner) ProbeWithFFmpeg(ctx context.Context, path string) (media.Info, error) {
 	info, unsure, err := r.runProbe(ctx, path)
 	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == NotMedia && told.Log != "" { // ffprobe could not read it
-		if broken := diskError(ctx, path); broken != nil {
+		if broken := DiskError(ctx, path); broken != nil {
 			return media.Info{}, broken
 		}
 	}
@@ -270,13 +270,14 @@ func noStreams(info media.Info, path string, res outcome) error {
 			if !media.Decodable(s.Codec) {
 				return &Error{Kind: Refused, Msg: fmt.Sprintf("The file uses the codec %s, which malla does not decode.", codecName(s.Codec)), Log: log}
 			}
-			return &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, info.Container.Name()), Log: log}
+			guessed := info.Container == media.MPEGTS && s.Codec == "mp3" // FFmpeg takes audio of an unknown type for that
+			return &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, info.Container.Name()), Log: log, Unknown: guessed}
 		}
 	}
 	if len(info.Streams) == 0 {
 		return &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, info.Container.Name()), Log: log}
 	}
-	return &Error{Kind: NotMedia, Msg: msgNoStreams, Log: log}
+	return &Error{Kind: NotMedia, Msg: msgNoStreams, Log: log, Unknown: true}
 }
 
 // notKnown returns the error for a file that [mediafile.Sniff] does not recognise.

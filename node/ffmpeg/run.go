@@ -50,6 +50,8 @@ type Invocation struct {
 	Stderr io.Writer // may be nil
 	Frames RawFrames // may be zero
 
+	Alive func() int64 // changes while a run that outputs nothing makes progress; may be nil
+
 	Extra []string // arguments of a further output, which only [Runner.Produce] writes
 }
 
@@ -139,6 +141,10 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 	if m.Frames.Take != nil {
 		stdout = frames
 	}
+	alive := reader.advance.Load
+	if m.Alive != nil {
+		alive = m.Alive
+	}
 	res, err := run(child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
@@ -149,7 +155,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		usesGPU: m.UsesGPU,
 		stdout:  stdout,
 		stderr:  stderrs,
-		alive:   reader.advance.Load,
+		alive:   alive,
 		limits:  limits,
 	})
 	said := res

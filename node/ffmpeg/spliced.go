@@ -65,7 +65,7 @@ func (p probing) needsReading() (spliced, shorter bool) {
 // describeSpliced corrects the description of a file that looks spliced. It needs as much space as
 // the file, in the same folder. If splitting does not help, info stays as it is.
 func (p probing) describeSpliced(ctx context.Context) error {
-	f, err := p.runner.splitFile(ctx, []string{p.path}, filepath.Dir(p.path), *p.info)
+	f, err := p.runner.splitFile(ctx, []string{p.path}, p.runner.piecesFolder(p.path), *p.info)
 	defer os.RemoveAll(f.dir)
 	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == Damaged {
 		return nil
@@ -79,6 +79,32 @@ func (p probing) describeSpliced(ctx context.Context) error {
 	}
 	p.info.SetJoinedTracks(tracks, f.pieces)
 	return nil
+}
+
+func (r *Runner) piecesFolder(path string) string { return cmp.Or(r.pieces, filepath.Dir(path)) }
+
+// A Piece is an ordinary file with a part of a spliced one.
+type Piece struct {
+	Path  string
+	Start float64 // seconds from the start of the recording
+}
+
+// WithPieces splits a spliced input, and calls use with the pieces that have video or audio. It then removes them.
+func (r *Runner) WithPieces(ctx context.Context, p Params, use func([]Piece) error) error {
+	f, err := r.splitFile(ctx, p.Paths(), r.piecesFolder(p.Input), p.Info)
+	defer os.RemoveAll(f.dir)
+	if err != nil {
+		return err
+	}
+
+	var pieces []Piece
+	for _, s := range slices.Concat(f.tracks...) {
+		listed := slices.ContainsFunc(pieces, func(other Piece) bool { return other.Path == s.path })
+		if !listed && s.Type != "subtitle" {
+			pieces = append(pieces, Piece{s.path, s.Start})
+		}
+	}
+	return use(pieces)
 }
 
 // splitFile splits the concatenation of paths into a new folder in parent, and probes the pieces.

@@ -4,6 +4,7 @@
 //   - [Decode] finds where a demuxer or a decoder fails, and how much is missing there.
 //   - [Outages] finds where the packets of both video and audio are missing, or zeros have replaced them.
 //   - [Unwritten] finds an end or a fragment that is missing although the duration seems right.
+//   - [Examine] does all that for a whole file, and also tells whether it is truncated.
 //
 // These are not damage: a pause in one track, a clock that jumps, and errors in the first and last frames of a
 // recording, which may begin and end anywhere.

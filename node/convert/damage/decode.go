@@ -37,22 +37,29 @@ type Findings struct {
 // Decode decodes the tracks. Its errors are those of this node, or of ctx.
 func Decode(ctx context.Context, r *ffmpeg.Runner, s Scope) (Findings, ffmpeg.Result, error) {
 	log := newFrameLog(s)
-	m := r.NewInvocation(s.Params, s.args())
-	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: log.take}
+	const mostThreads = 4 // each delays a frame behind its errors
+	m := r.NewInvocation(s.Params, s.args(min(s.Threads, mostThreads)))
+	m.Output, m.Stderr, m.Alive = "", &ffmpeg.RowWriter{Take: log.take}, log.frames.Load
 	result, _, err := r.Run(ctx, m, nil)
 
-	if told, ok := errors.AsType[*ffmpeg.Error](err); ok && (told.Kind == ffmpeg.Damaged || told.Kind == ffmpeg.Unexpected) {
+	if mayBlameFile(err) {
 		log.fail(ffmpeg.Demuxer) // the file has stopped FFmpeg here
 		err = nil
 	}
 	return log.findings(), result, err
 }
 
+func mayBlameFile(err error) bool {
+	told, ok := errors.AsType[*ffmpeg.Error](err)
+	return ok && (told.Kind == ffmpeg.Damaged || told.Kind == ffmpeg.Unexpected)
+}
+
+// keyframeLogger is the filter that logs the keyframes of a video.
+const keyframeLogger = "metadata@key"
+
 // args returns the arguments that log every frame, and then drop it.
-func (s Scope) args() []string {
-	const mostThreads = 4 // each delays a frame behind its errors
-	threads := strconv.Itoa(max(1, min(s.Threads, mostThreads)))
-	args := slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), []string{"-max_error_rate", "1", "-threads", threads},
+func (s Scope) args(threads int) []string {
+	args := slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), []string{"-max_error_rate", "1", "-threads", strconv.Itoa(max(1, threads))},
 		s.Options, s.GuardArgs(), []string{"-i", s.Source()})
 	trim := "null"
 	if s.Until != 0 {
@@ -60,11 +67,11 @@ func (s Scope) args() []string {
 	}
 	for i, track := range s.Tracks {
 		// From FFmpeg 7 on, tracks log at the same time. Unlike showinfo, metadata writes each line in one piece.
-		steps := []string{"settb=AVTB", "metadata=add:k:1", "metadata@s" + strconv.Itoa(i) + "=print:k", trim, "select=0"}
-		filter, codec := ffmpeg.PlainColorFilter(track)+strings.Join(steps, ","), "wrapped_avframe"
+		steps := []string{"settb=AVTB", "metadata=add:k:1", "metadata@s" + strconv.Itoa(i) + "=print:k", trim}
+		filter, codec := ffmpeg.PlainColorFilter(track)+strings.Join(steps, ",")+",select=key,"+keyframeLogger+"=print:k,select=0", "wrapped_avframe"
 		if track.Type == "audio" {
 			rate, samples := audioFrameOf(track)
-			filter = fmt.Sprintf("aformat=sample_rates=%d,asetnsamples=n=%d:p=0,a%s", rate, samples, strings.Join(steps, ",a"))
+			filter = fmt.Sprintf("aformat=sample_rates=%d,asetnsamples=n=%d:p=0,a%s,aselect=0", rate, samples, strings.Join(steps, ",a"))
 			codec = "pcm_s16le"
 		}
 		of := ":" + strconv.Itoa(i)

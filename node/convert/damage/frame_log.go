@@ -5,6 +5,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"sync/atomic"
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -15,6 +16,7 @@ type frameLog struct {
 	scope  Scope
 	tracks []trackLog
 	spots  []Spot
+	frames atomic.Int64 // so far
 
 	badStart ffmpeg.Culprit // who has failed before the first frame
 	first    float64        // time of the first frame of any track; +Inf before it
@@ -24,10 +26,12 @@ type frameLog struct {
 type trackLog struct {
 	media.Stream
 	began     bool
+	start     float64 // of the first frame
 	end       float64 // of the latest frame
 	step      float64 // the duration of a frame
 	lastError float64
 	pause     float64 // the longest that the packets explain; +Inf if that is unknown
+	edge      float64 // seconds at its end in which errors do not count; -Inf: all count
 }
 
 const (
@@ -39,7 +43,7 @@ const (
 func newFrameLog(s Scope) *frameLog {
 	l := &frameLog{scope: s, first: math.Inf(1)}
 	for _, track := range s.Tracks {
-		t := trackLog{Stream: track, step: 1 / cmp.Or(track.FPS, media.DefaultFPS), lastError: math.Inf(-1), pause: math.Inf(1)}
+		t := trackLog{Stream: track, step: 1 / cmp.Or(track.FPS, media.DefaultFPS), lastError: math.Inf(-1), pause: math.Inf(1), edge: edge}
 		if rate, samples := audioFrameOf(track); track.Type == "audio" {
 			t.step = float64(samples) / float64(rate)
 		}
@@ -58,16 +62,22 @@ func newFrameLog(s Scope) *frameLog {
 var frameLine = regexp.MustCompile(`^\[a?metadata@s(\d+) .* pts:(-?\d+) `) // in microseconds
 
 func (l *frameLog) take(row []string) error {
-	m := frameLine.FindStringSubmatch(row[0])
-	if m == nil {
+	if t, at := l.frameIn(row[0]); t != nil {
+		l.frame(t, at)
+	} else {
 		l.fail(ffmpeg.CulpritOf(row[0], l.scope.Info))
-		return nil
-	}
-
-	if i := int(media.Text(m[1]).Count(media.MaxStreams)); i < len(l.tracks) {
-		l.frame(&l.tracks[i], media.Text(m[2]).Number()/1e6)
 	}
 	return nil
+}
+
+// frameIn returns the track and the time of the frame that a line tells of, or nil.
+func (l *frameLog) frameIn(line string) (_ *trackLog, at float64) {
+	if m := frameLine.FindStringSubmatch(line); m != nil {
+		if i := int(media.Text(m[1]).Count(media.MaxStreams)); i < len(l.tracks) {
+			return &l.tracks[i], media.Text(m[2]).Number() / 1e6
+		}
+	}
+	return nil, 0
 }
 
 // frame records a frame, and the gap before it if that is damage.
@@ -79,6 +89,10 @@ func (l *frameLog) frame(t *trackLog, at float64) {
 		t.lastError = at
 	}
 
+	l.frames.Add(1)
+	if !t.began {
+		t.start = at
+	}
 	if !t.began || !l.isStray(at) {
 		t.end = at + t.step
 	}
@@ -133,9 +147,9 @@ func (l *frameLog) findings() Findings {
 
 	found := Findings{End: l.scope.Zero + end, EndsBadly: l.failedInProbe(end)}
 	for _, t := range l.tracks {
-		if !l.scope.Continues && t.end >= end-near && t.lastError >= t.end-edge {
+		if !l.scope.Continues && t.end >= end-near && t.lastError >= t.end-t.edge {
 			found.EndsBadly = true
-			l.spots = slices.DeleteFunc(l.spots, func(s Spot) bool { return s.From >= l.scope.Zero+t.end-edge })
+			l.spots = slices.DeleteFunc(l.spots, func(s Spot) bool { return s.From >= l.scope.Zero+t.end-t.edge })
 		}
 	}
 	for _, t := range l.tracks {
