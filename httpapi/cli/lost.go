@@ -33,7 +33,7 @@ func (c LostCmd) Run(env *Env, s *session) error {
 		return env.printJSON(lost)
 	}
 	if lost.Total == 0 {
-		fmt.Fprintln(env.Stderr, "No damaged files.")
+		fmt.Fprintln(env.Stderr, "The mesh has lost no stored data. To find damage inside films and songs, run: malla check FOLDER")
 		return nil
 	}
 	rows := [][]string{{"NAME", "OWNER", "SIZE", "LOST SINCE", "ID"}}

@@ -384,7 +384,8 @@ export default {
   'show.artists': 'Artists',
   'show.playlists': 'Playlists',
   'show.lost': 'Damaged files',
-  'lost.none': 'No damaged files',
+  'lost.none': 'No stored data is lost',
+  'lost.noneHint': 'To find damage inside films and songs, run malla check on their folder.',
   'item.lost': 'Damaged: parts of this file are missing. Upload it again to repair it.',
   'show.continue': 'Continue',
 

@@ -389,7 +389,8 @@ export default {
   'show.artists': 'Artistas',
   'show.playlists': 'Listas',
   'show.lost': 'Archivos dañados',
-  'lost.none': 'No hay archivos dañados',
+  'lost.none': 'No se han perdido datos guardados',
+  'lost.noneHint': 'Para buscar daños dentro de películas y canciones, ejecuta malla check en su carpeta.',
   'item.lost': 'Dañado: faltan partes de este archivo. Vuelve a subirlo para repararlo.',
   'show.continue': 'Continuar',
 

@@ -58,7 +58,7 @@ const shelves = {
   },
   later: { question: { later: 'true' }, sorts: [], look: 'grid', pictures: 'wide', nothing: ['clock', 'later.none', 'later.noneHint'] },
   history: { question: { history: 'true' }, sorts: [], look: 'list', differs: watched, nothing: ['history', 'history.none', 'history.noneHint'] },
-  lost: { question: { lost: 'true' }, sorts: [], look: 'list', nothing: ['check', 'lost.none'] },
+  lost: { question: { lost: 'true' }, sorts: [], look: 'list', nothing: ['check', 'lost.none', 'lost.noneHint'] },
   ratings: { question: { age_problem: 'true', whose: 'all' }, sorts: [], look: 'list', nothing: ['check', 'ratings.none'] },
 };
 
