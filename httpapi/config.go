@@ -18,6 +18,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/checks"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
@@ -88,6 +89,8 @@ type Config struct {
 	// Uncopied returns the files of a served folder that other nodes lack. Nil: unknown.
 	Uncopied func(ctx context.Context, folder state.SourceID) (api.Uncopied, error)
 	TooFew   func(ctx context.Context, all []blobs.Blob) []blobs.Blob // returns the blobs that have too few copies; nil: unknown
+
+	Checker checks.Checker // decodes files for malla check; nil: refused
 
 	// Browse lists a folder on a node's machine, or the usual places if dir is empty. Nil: refused.
 	Browse func(ctx context.Context, node state.NodeID, dir string) (api.Directory, error)

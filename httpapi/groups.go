@@ -6,6 +6,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/accounts"
 	"malla/httpapi/api"
+	"malla/httpapi/checks"
 	"malla/httpapi/dav"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/events"
@@ -98,6 +99,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		a.playback.Routes(),
 		conversions.Routes(),
 		conversions.AutomationRoutes(),
+		(&checks.Server{Checker: cfg.Checker, Nodes: cfg.Mesh.Nodes}).Routes(),
 		webhooks.New(env),
 		subsonic.New(env),
 		jellyfin.New(env, cfg.JellyfinDir),

@@ -21,10 +21,11 @@ var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
 	"node/input":            {"node/input/sparse", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "blobs/inplace", "cluster/state"},
 	"node/probe":            {"node/input", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
-	"node/localfiles":       {"node/input/localfiles"}, // an alias for other programs
+	"node/filecheck":        {"node/convert/damage", "node/ffmpeg", "httpapi/api"}, // api for the form of a result
+	"node/localfiles":       {"node/input/localfiles"},                             // an alias for other programs
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem"},
+	"node":                  {"node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
 	"node/cli":              {"node", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                                                 // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
@@ -165,6 +166,9 @@ var mayImport = map[string][]string{
 		"blobs/files", "node/filefilter", "node/library/sidecar", "node/media"}, // sidecar for the names of subtitle files, media for earlier results
 	"httpapi/cli/sync": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/fileref", "httpapi/cli/local", "httpapi/cli/screen",
 		"httpapi/migrate", "blobs/files", "cluster/state", "node/filefilter", "node/library"},
+	"httpapi/cli/check": {"httpapi/api", "httpapi/cli/checked", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/local", "httpapi/cli/screen",
+		"cluster/cgroup", "node/filecheck", "node/filefilter", "node/media"}, // it decodes without a node, which would take longer to start than a song to check
+	"httpapi/cli/checked": {"httpapi/api", "httpapi/cli/local"},
 	"httpapi/cli/outcome": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/local", "httpapi/cli/screen", "blobs/files"},
 	"httpapi/cli/fileref": {"httpapi/api", "httpapi/cli/screen", "blobs/files", "cluster/state", "node/library"},
 	"httpapi/cli/exit":    {"httpapi/api", "httpapi/cli/screen"},

@@ -483,6 +483,7 @@ func (n *Node) openAPI() error {
 		Version:  n.cfg.Version,
 		Logger:   n.log,
 	})
+	checker := newFileChecker(n)
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion:    convert.CheckConversion,
 		PlanConversion:     n.planner.DryRun,
@@ -525,6 +526,7 @@ func (n *Node) openAPI() error {
 		BeginEarly:     n.prober.BeginEarly,
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,
+		Checker:        checker,
 		TooFew:         n.replica.Uncopied,
 		Wanted:         n.requestPreviews,
 		Streams:        n.streams,
@@ -571,6 +573,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("GET "+overruledPath, http.HandlerFunc(n.serveOverruled))
 	n.link.Handle("GET "+historyPath, http.HandlerFunc(n.serveHistory))
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
+	n.link.Handle("POST "+checkPath, checker)
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})

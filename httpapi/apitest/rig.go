@@ -111,6 +111,7 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 		EstimateConversion: func(context.Context, state.Media, state.Conversion, string) (api.QuickEstimate, error) {
 			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
 		},
+		Checker:      intactFiles{},
 		CheckRule:    func(*state.ConversionRule) error { return nil },
 		KeepTempFile: r.Library.Keep,
 		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {
@@ -214,4 +215,11 @@ func (Alone) Nodes() []blobs.Peer { return nil }
 // Do always fails.
 func (Alone) Do(context.Context, string, *http.Request) (*http.Response, error) {
 	return nil, errors.New("no such node")
+}
+
+// intactFiles finds no damage.
+type intactFiles struct{}
+
+func (intactFiles) CheckFile(context.Context, state.Media, api.CheckRequest, func(float64)) (api.CheckResult, error) {
+	return api.CheckResult{Status: api.FileIntact}, nil
 }

@@ -47,7 +47,8 @@ type Commands struct {
 	Ls       LsCmd       `cmd:"" help:"List your library."`
 	Mv       MvCmd       `cmd:"" help:"Move and rename files and folders in your library."`
 	Rm       RmCmd       `cmd:"" help:"Delete files and folders from your library."`
-	Lost     LostCmd     `cmd:"" help:"List damaged files."`
+	Lost     LostCmd     `cmd:"" help:"List files of which the mesh has lost parts."`
+	Check    CheckCmd    `cmd:"" help:"Find damaged films and songs in a local folder."`
 	Trash    TrashCmd    `cmd:"" help:"List, restore or permanently delete files in the trash."`
 	Waiting  WaitingCmd  `cmd:"" help:"List, download, retry or discard uploads that wait to sync."`
 	Import   ImportCmd   `cmd:"" help:"Import favourites, ratings, play counts and playlists from Navidrome, Jellyfin or a similar server."`

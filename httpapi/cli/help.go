@@ -13,7 +13,7 @@ import (
 // and names the others.
 var helpGroups = []struct{ title, commands string }{
 	{"Get started", "transcode demo serve login put convert get"},
-	{"Library", "ls mv rm trash play playlist share links import keep waiting lost"},
+	{"Library", "ls mv rm trash play playlist share links import keep waiting lost check"},
 	{"Jobs", "jobs job wait log cancel retry priority presets rules webhooks"},
 	{"Account", "logout password second-factor sessions tokens apps usage"},
 	{"Mesh", "status health nodes zones settings users folders audit secret"},

@@ -33,6 +33,9 @@ type File struct {
 	Err     error       // why it cannot be read; for a folder, this means its contents are unknown
 }
 
+// ErrEmpty is the error of a media file that has no bytes.
+var ErrEmpty = errors.New("is empty")
+
 // Skipped maps reasons for skipping to the relative paths of the skipped files and folders. These
 // exist, so their former contents may still exist too.
 type Skipped map[string][]string
@@ -213,7 +216,7 @@ func (s *walker) file(at, in string, names []string, films, loose, linked bool) 
 		s.skip(empty, in)
 		return false
 	case info.Size() == 0:
-		f.Err = errors.New("is empty")
+		f.Err = ErrEmpty
 	default:
 		f.Size, f.Written, f.Info = info.Size(), info.ModTime(), info
 	}

@@ -12,6 +12,8 @@ type Board struct {
 	Transfers bool  // each file is uploaded, and its result downloaded
 	Batch     Batch // of all files, also those that are not on the board
 
+	Checks *Checks // if not nil, it is shown instead of conversions
+
 	files  []*File // oldest first
 	lanes  []*lane
 	voters struct{ up, all int }

@@ -79,11 +79,13 @@ func (d *Display) above(print func()) {
 }
 
 // Show shows the board, with the state of the nodes that listNodes returns, until ctx ends or hide is called. The
-// caller must call hide, which waits until the board is erased.
+// caller must call hide, which waits until the board is erased. listNodes may be nil.
 func (d *Display) Show(ctx context.Context, listNodes func(context.Context) ([]api.NodeStatus, error)) (hide func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	running.Go(func() { d.watchNodes(ctx, listNodes) })
+	if listNodes != nil {
+		running.Go(func() { d.watchNodes(ctx, listNodes) })
+	}
 	if d.terminal != nil {
 		running.Go(func() { d.keepDrawing(ctx) })
 	} else {

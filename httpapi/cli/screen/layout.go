@@ -21,6 +21,8 @@ const (
 func (b *Board) Lines(now time.Time, width, height int) []string {
 	var head, brief, rows, segments []string
 	switch {
+	case b.Checks != nil:
+		return b.Checks.lines(now, width, height)
 	case b.isBatch():
 		head, rows = b.batchHead(now, width), b.fileRows(now, width)
 		brief = rows[:min(1, len(rows))]
@@ -62,6 +64,9 @@ func (b *Board) Lines(now time.Time, width, height int) []string {
 
 // Summary returns the board as a few lines for a log, without styles.
 func (b *Board) Summary(now time.Time) (lines []string) {
+	if b.Checks != nil {
+		return b.Checks.summary(now)
+	}
 	if b.isBatch() {
 		lines = append(lines, list(b.batchCount(), b.batchTimeLeft(now), b.batchForecast(now)))
 	}
