@@ -71,6 +71,15 @@ func zeroed(from, to float64) change {
 
 func cutOff(at float64) change { return func(b []byte) []byte { return b[:offset(b, at)] } }
 
+// cutBeforeSlice cuts an MP4 before a packet of H.264, which begins with its length and the type of a slice.
+func cutBeforeSlice(b []byte) []byte {
+	for at := offset(b, 9); ; at++ {
+		if b[at] == 0 && b[at+1] == 0 && b[at+2] > 0 && b[at+4] == 0x41 {
+			return b[:at]
+		}
+	}
+}
+
 func flipped(at float64, count int) change {
 	return func(b []byte) []byte {
 		for i := range count {
@@ -121,11 +130,12 @@ func TestCheckTellsWhereAndHowMuch(t *testing.T) {
 		{"song.flac", "hole", zeroed(5, 8), api.FileDamaged, 5, 3},
 		{"h264.mkv", "start", zeroed(0.03, 3), api.FileDamaged, 0, 3.5},
 		{"vp9.webm", "start", zeroed(0.01, 3), api.FileDamaged, 0, 3.5},
-		{"h264.mp4", "last second", flipped(11.7, 3000), api.FileDamaged, 11.5, 0},
+		{"h264.mp4", "last second", zeroed(11.3, 11.31), api.FileDamaged, 11.3, 0},
 		{"tracks.mkv", "second audio track", inAC3, api.FileDamaged, 6, 0},
 		{"h264.mkv", "cut", cutOff(9), api.FileTruncated, 9, 3},
 		{"h264.mkv", "cut at the end", cutOff(11.9), api.FileTruncated, 12, 0},
 		{"h264.mp4", "cut", cutOff(9), api.FileTruncated, 9, 3},
+		{"h264.mp4", "cut between packets", cutBeforeSlice, api.FileTruncated, 9, 3},
 		{"h264.flv", "cut", cutOff(9), api.FileTruncated, 9, 3},
 		{"mpeg4.avi", "cut", cutOff(9), api.FileTruncated, 9, 3},
 		{"wmv2.wmv", "cut", cutOff(9), api.FileTruncated, 9, 3},
@@ -230,9 +240,11 @@ func TestCheckRaisesNoAlarmForRecordings(t *testing.T) {
 		"jump of the clock": func(t *testing.T) string { return ffmpegtest.Make(t, "jump.ts", strings.Fields(film+h264+jump)...) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "broadcast_in_H.264", "between_keyframes_in_VP9")
+			suite.LongExcept(t, "broadcast_in_H.264", "between_keyframes_in_HEVC")
 			t.Parallel()
-			if got := check(t, file(t)); got.Status != api.FileIntact {
+			got := check(t, file(t))
+			undecodable := strings.HasSuffix(name, "VP9") && got.Status == api.FileUnsupported // by FFmpeg 5
+			if got.Status != api.FileIntact && !undecodable {
 				t.Errorf("got %+v, want it intact", got)
 			}
 		})

@@ -11,6 +11,7 @@ import (
 type ending struct {
 	Findings
 	info         media.Info
+	suspect      bool    // there were errors or pauses, or the frames end early
 	allTracks    bool    // all were decoded; else another may last until the duration
 	cutOff       bool    // the demuxer has missed bytes at the end
 	unwritten    []Spot  // see [Unwritten]
@@ -31,14 +32,13 @@ func (e ending) report() Report {
 	unnoticed := !e.info.DeclaresItsSize() && e.allTracks && len(earlier) == 0 // no demuxer would report the cut
 
 	missing := e.End * e.missingShare / (1 - e.missingShare)
-	for _, s := range spots[len(earlier):] {
-		if slices.ContainsFunc(e.unwritten, atEnd) {
-			missing = max(missing, s.Missing)
-		}
+	if slices.ContainsFunc(e.unwritten, atEnd) && len(earlier) < len(spots) {
+		missing = max(missing, spots[len(spots)-1].Missing)
 	}
 
-	truncated := e.cutOff || missing >= MinOutage || (missing > 0 && endsBadly) || (short && (endsBadly || unnoticed))
-	if truncated {
+	lacksBytes := e.cutOff || missing >= MinOutage
+	stopsEarly := endsBadly && (missing > 0 || lacking > ffmpeg.SlackSeconds)
+	if lacksBytes || stopsEarly || (short && unnoticed) {
 		missing = max(missing, lacking)
 		return Report{Spots: inOriginal(append(earlier, Spot{From: e.End, To: e.End + missing, Missing: missing})), Truncated: true}
 	}

@@ -72,6 +72,10 @@ func (e examination) pieces(ctx context.Context) (all Report, err error) {
 func (e examination) file(ctx context.Context) (Report, error) {
 	own, others, unchecked := e.sortTracks()
 	log, err := e.decode(ctx, own)
+	if errors.Is(err, ffmpeg.ErrDamaged) {
+		_, refused := e.damagedStart(ctx, log)
+		err = cmp.Or(refused, err)
+	}
 	if err != nil {
 		return Report{}, err
 	}
@@ -105,30 +109,41 @@ func (e examination) file(ctx context.Context) (Report, error) {
 		found.Spots = append(found.Spots, other.findings().Spots...)
 	}
 
-	in, err := ffmpeg.OpenMultiFile(ctx, e.Paths())
-	if err != nil {
-		return Report{}, err
-	}
-	defer in.Close()
-	file := io.NewSectionReader(in, 0, in.Size)
-	if suspect && e.Info.Kind == media.Video {
-		outages, err := Outages(ctx, e.runner, e.Params, file)
-		if err != nil {
-			return Report{}, err
-		}
-		found.Spots = append(found.Spots, outages...)
-	}
-
-	end := ending{Findings: found, info: e.Info, cutOff: log.cutOff, allTracks: len(unchecked) == 0}
-	if end.unwritten, err = Unwritten(ctx, e.runner, e.Params, file); err != nil {
-		return Report{}, err
-	}
-	if end.missingShare, err = mediafile.MissingShare(file, in.Size, e.Info.Container); err != nil {
+	end := ending{Findings: found, info: e.Info, suspect: suspect, cutOff: log.cutOff, allTracks: len(unchecked) == 0}
+	if err := e.readBytes(ctx, &end); err != nil {
 		return Report{}, err
 	}
 	report := end.report()
 	report.Unchecked = unchecked
 	return report, nil
+}
+
+// readBytes adds what the decoders cannot show. That takes a few reads, or all packets of a suspect film.
+func (e examination) readBytes(ctx context.Context, end *ending) (err error) {
+	defer e.runner.FailOnPanic(&err)
+	in, err := ffmpeg.OpenMultiFile(ctx, e.Paths())
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	file := io.NewSectionReader(in, 0, in.Size)
+
+	if end.suspect && e.Info.Kind == media.Video {
+		outages, err := Outages(ctx, e.runner, e.Params, file)
+		if err != nil {
+			return err
+		}
+		end.Spots = append(end.Spots, outages...)
+	}
+	if end.unwritten, err = Unwritten(ctx, e.runner, e.Params, file); err != nil {
+		return err
+	}
+	if end.missingShare, err = mediafile.MissingShare(file, in.Size, e.Info.Container); err != nil {
+		return err
+	}
+	cut, err := mediafile.IsCutOff(file, in.Size, e.Info.Container)
+	end.EndsBadly = end.EndsBadly || cut
+	return err
 }
 
 // sortTracks returns the tracks of the recording, those of other stations, and the indexes of those that cannot be decoded.
@@ -212,8 +227,9 @@ func is32BitFLAC(s media.Stream) bool { return s.Codec == "flac" && s.Samples ==
 // damagedStart returns the damage before the first frames, unless the file begins between keyframes.
 func (e examination) damagedStart(ctx context.Context, log *fileLog) ([]Spot, error) {
 	audio, video := log.lateStarts(ffmpeg.AudioDecoder), slices.Concat(log.leadIn, log.lateStarts(ffmpeg.VideoDecoder))
+	noVideo := log.videoEnd() == 0
 	switch {
-	case log.videoEnd() == 0:
+	case noVideo && isStream(e.Info):
 		return append(audio, video...), nil
 	case len(video) == 0 || isStream(e.Info):
 		return audio, nil
@@ -231,8 +247,11 @@ func (e examination) damagedStart(ctx context.Context, log *fileLog) ([]Spot, er
 			return nil
 		}
 	})
-	if !strings.HasPrefix(flags, "K") {
-		return audio, err
+	switch betweenKeyframes := flags != "" && !strings.HasPrefix(flags, "K"); {
+	case err != nil || !betweenKeyframes:
+		return append(audio, video...), err
+	case noVideo: // as with VP9 in FFmpeg 5
+		return nil, &ffmpeg.Error{Kind: ffmpeg.Refused, Msg: "This version of FFmpeg cannot decode the video, which begins between keyframes."}
 	}
-	return append(audio, video...), err
+	return audio, nil
 }

@@ -36,8 +36,13 @@ var (
 func newFileLog(s Scope, progress func(second float64)) *fileLog {
 	l := &fileLog{frameLog: newFrameLog(s), progress: progress, failed: map[ffmpeg.Culprit]bool{}, paused: map[string]bool{}}
 	for i, t := range l.tracks {
-		if t.Type == "video" && !isStream(s.Info) && !mayBeRecording(s.Info) {
+		const queued = 12 // audio frames that FFmpeg may have decoded, but not yet logged
+		switch {
+		case isStream(s.Info) || mayBeRecording(s.Info):
+		case t.Type == "video":
 			l.tracks[i].edge = math.Inf(-1)
+		case t.FrameSeconds() > 0: // many intact files have half a frame or a tag after the last one
+			l.tracks[i].edge = queued * t.FrameSeconds()
 		}
 	}
 	return l

@@ -55,6 +55,13 @@ func MissingShare(f io.ReaderAt, size int64, c media.Container) (float64, error)
 	return 0, r.Err
 }
 
+// IsCutOff reports whether an MP4 declares more bytes of packets than it has. It returns only read errors.
+func IsCutOff(f io.ReaderAt, size int64, c media.Container) (bool, error) {
+	r := binio.NewReader(f, size)
+	cut := c == media.MOV && mp4.IsCutOff(r)
+	return cut, r.Err
+}
+
 // ZeroedFragments returns the seconds that an MP4 lists in its index of fragments, but has zeros for. It returns only read errors.
 func ZeroedFragments(f io.ReaderAt, size int64, c media.Container) ([]media.Period, error) {
 	if c != media.MOV {

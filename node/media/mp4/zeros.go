@@ -29,6 +29,18 @@ func ZeroedFrom(r *binio.Reader) int64 {
 	}
 }
 
+// IsCutOff reports whether the file ends inside the box of its packets. FFmpeg does not notice that if it ends between two of them.
+func IsCutOff(r *binio.Reader) bool {
+	for at := int64(0); at < r.Size; {
+		next, ok := boxAt(r, at, r.Size)
+		if !ok {
+			return next.kind == "mdat" && next.to > r.Size
+		}
+		at = next.to
+	}
+	return false
+}
+
 // ZeroedFragments returns the seconds of the fragments that zeros have replaced, if an index lists all fragments.
 func ZeroedFragments(r *binio.Reader) (lost []media.Period) {
 	for _, f := range indexedFragments(r) {
