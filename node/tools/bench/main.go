@@ -74,7 +74,7 @@ type part struct {
 
 var parts = []part{
 	{"single", "one job on one node beside the ffmpeg command that a user would type", false, 2 * time.Hour, single},
-	{"check", "the check of a result beside the CPU time of its conversion", false, 30 * time.Minute, checkCost},
+	{"results", "the check of a result beside the CPU time of its conversion", false, 30 * time.Minute, checkCost},
 	{"dispatch", "from POST /convert to ffmpeg running, on three idle nodes", false, 10 * time.Minute, dispatch},
 	{"queue", "a thousand short songs at once beside a shell loop of ffmpeg", false, 20 * time.Minute, queue},
 	{"folders", "a folder that malla put brings, and again when nothing has changed, beside rsync", false, 30 * time.Minute, folders},
@@ -116,6 +116,7 @@ var parts = []part{
 	{"speedup", "malla transcode on one and four slow nodes, on unequal ones, and while one is killed (a quarter of an hour)", true, time.Hour, speedup},
 	{"scenes", "a CRF for each scene beside one for the film, and one node beside HandBrakeCLI (needs the package opencv-doc)", true, time.Hour, scenesPart},
 	{"quality", "replacing rules and a CRF for each scene, on footage with and without grain (needs Linux and the package opencv-doc)", true, time.Hour, qualityPart},
+	{"check", "malla check beside ffmpeg -f null, and a second run over 10,000 files (needs Linux and the package opencv-doc)", true, 20 * time.Minute, checkPart},
 	{"lending", "convert-only nodes beside storing nodes, and what 200 idle ones cost their host (five minutes; needs Linux)", true, time.Hour, lending},
 	{
 		"film",
