@@ -168,7 +168,7 @@ var mayImport = map[string][]string{
 	"httpapi/cli/sync": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/fileref", "httpapi/cli/local", "httpapi/cli/screen",
 		"httpapi/migrate", "blobs/files", "cluster/state", "node/filefilter", "node/library"},
 	"httpapi/cli/check": {"httpapi/api", "httpapi/cli/checked", "httpapi/cli/console", "httpapi/cli/exit", "httpapi/cli/local", "httpapi/cli/screen",
-		"cluster/cgroup", "node/filecheck", "node/filefilter", "node/media"}, // it decodes without a node, which would take longer to start than a song to check
+		"cluster/cgroup", "node/filecheck", "node/filefilter", "node/media"}, // it decodes without a node
 	"httpapi/cli/checked": {"httpapi/api", "httpapi/cli/local"},
 	"httpapi/cli/outcome": {"httpapi/api", "httpapi/cli/console", "httpapi/cli/local", "httpapi/cli/screen", "blobs/files"},
 	"httpapi/cli/fileref": {"httpapi/api", "httpapi/cli/screen", "blobs/files", "cluster/state", "node/library"},

@@ -78,7 +78,8 @@ func TestCheckListsDamagedFilesAndRemembersThem(t *testing.T) {
 
 	for _, when := range []string{"first", "without FFmpeg"} {
 		out, said, code := run(t, opts)
-		for _, want := range []string{"cut.flac: truncated: ends at 0:02, 1.", "text.mkv: unreadable: The file is not", "empty.mp4: unreadable", "1 intact, 3 damaged"} {
+		wanted := []string{"cut.flac: truncated: ends at 0:02, 1.", "text.mkv: unreadable: The file is not", "empty.mp4: unreadable", "1 intact, 3 damaged"}
+		for _, want := range wanted {
 			if !strings.Contains(out+said, want) || code != exit.Failed || strings.Count(out, "\n") != 3 {
 				t.Errorf("%s: got code %d and\n%s%s\nwant code 1 and three files, with %q", when, code, out, said, want)
 			}

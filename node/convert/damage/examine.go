@@ -211,7 +211,7 @@ func (e examination) decodeOnce(ctx context.Context, tracks []media.Stream) (*fi
 	switch {
 	case err != nil && !blamed:
 		return log, err
-	case log.frames.Load() == 0 && len(log.failed) == 0 && slices.ContainsFunc(tracks, is32BitFLAC):
+	case log.frames.Load() == 0 && slices.ContainsFunc(tracks, is32BitFLAC):
 		return log, &ffmpeg.Error{Kind: ffmpeg.Refused, Msg: "This version of FFmpeg does not decode FLAC with 32 bits."}
 	case log.frames.Load() == 0:
 		return log, &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "Nothing in the file could be decoded."}
@@ -221,7 +221,7 @@ func (e examination) decodeOnce(ctx context.Context, tracks []media.Stream) (*fi
 	return log, nil
 }
 
-// is32BitFLAC reports whether a track is one of which FFmpeg 5 silently skips every frame.
+// is32BitFLAC reports whether a track is one of which FFmpeg 5 decodes no frame.
 func is32BitFLAC(s media.Stream) bool { return s.Codec == "flac" && s.Samples == "32" }
 
 // damagedStart returns the damage before the first frames, unless the file begins between keyframes.

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 
 	"malla/httpapi/api"
@@ -28,7 +27,7 @@ func checkPart(ctx context.Context, s settings, out *report) error {
 	for _, c := range []struct {
 		name         string
 		films, loops int
-	}{{"one film", 1, 6}, {"a folder of three films", 3, 2}} {
+	}{{"one film", 1, 8}, {"a folder of three films", 3, 2}} {
 		dir := filepath.Join(s.dir, c.name)
 		films, err := loopFilms(ctx, footage, dir, c.films, c.loops)
 		if err != nil {
@@ -61,29 +60,20 @@ func loopFilms(ctx context.Context, footage, dir string, count, loops int) (film
 	return films, nil
 }
 
-// compareCheck returns the shortest seconds of a loop of FFmpeg, and of malla check. They take turns, because the speed of a machine drifts.
-func (s settings) compareCheck(ctx context.Context, films []string) (theirs, ours float64, _ error) {
-	const mostRuns = 2
-	var loops, checks []float64
-	for range min(s.runs, mostRuns) {
-		loop := 0.0
-		for _, film := range films {
-			took, err := timedFFmpeg(ctx, film, "-map 0 -f null", "-")
-			if err != nil {
-				return 0, 0, err
-			}
-			loop += took
-		}
-
-		cmd := exec.CommandContext(ctx, s.program, "check", "--again", filepath.Dir(films[0]))
-		cmd.Env = cleanEnvironment(s.dir)
-		took, err := timedCommand(cmd)
+// compareCheck returns the seconds of a loop of FFmpeg, and of malla check.
+func (s settings) compareCheck(ctx context.Context, films []string) (theirs, ours float64, err error) {
+	for _, film := range films {
+		took, err := timedFFmpeg(ctx, film, "-map 0 -f null", "-")
 		if err != nil {
 			return 0, 0, err
 		}
-		loops, checks = append(loops, loop), append(checks, took)
+		theirs += took
 	}
-	return slices.Min(loops), slices.Min(checks), nil
+
+	cmd := exec.CommandContext(ctx, s.program, "check", filepath.Dir(films[0]))
+	cmd.Env = cleanEnvironment(s.dir)
+	ours, err = timedCommand(cmd)
+	return theirs, ours, err
 }
 
 // checkAgain measures a second run. Its files are sparse, and their results are written without a first run.
