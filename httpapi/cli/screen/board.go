@@ -13,6 +13,7 @@ type Board struct {
 	Batch     Batch // of all files, also those that are not on the board
 
 	Step string // if not empty, it is shown instead of conversions
+	Checks *Checks // if not nil, it is shown instead of conversions
 
 	files  []*File // oldest first
 	lanes  []*lane

@@ -23,6 +23,8 @@ func (b *Board) Lines(now time.Time, width, height int) []string {
 	switch {
 	case b.Step != "":
 		head = []string{b.Step}
+	case b.Checks != nil:
+		return b.Checks.lines(now, width, height)
 	case b.isBatch():
 		head, rows = b.batchHead(now, width), b.fileRows(now, width)
 		brief = rows[:min(1, len(rows))]
@@ -64,6 +66,9 @@ func (b *Board) Lines(now time.Time, width, height int) []string {
 
 // Summary returns the board as a few lines for a log, without styles.
 func (b *Board) Summary(now time.Time) (lines []string) {
+	if b.Checks != nil {
+		return b.Checks.summary(now)
+	}
 	if b.isBatch() {
 		lines = append(lines, list(b.batchCount(), b.batchTimeLeft(now), b.batchForecast(now)))
 	}
