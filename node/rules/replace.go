@@ -121,7 +121,7 @@ func objectionToNotes(j *state.Job, more []note.Note) string {
 	for _, n := range j.DetailedNotes() {
 		notes = append(notes, note.Note(n))
 	}
-	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Lost && note.IsDamage(n.Code) }); i >= 0 {
+	if i := slices.IndexFunc(notes, func(n note.Note) bool { return note.IsFlaw(n.Code) }); i >= 0 {
 		return kept("%s", replace.Damaged(notes[i].Text))
 	}
 	if loss := replace.FirstLoss(notes); loss != "" {

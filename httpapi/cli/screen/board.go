@@ -12,7 +12,7 @@ type Board struct {
 	Transfers bool  // each file is uploaded, and its result downloaded
 	Batch     Batch // of all files, also those that are not on the board
 
-	Step string // if not empty, it is shown instead of conversions
+	Step   string  // if not empty, it is shown instead of conversions
 	Checks *Checks // if not nil, it is shown instead of conversions
 
 	files  []*File // oldest first

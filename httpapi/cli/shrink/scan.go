@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"malla/httpapi/cli/checked"
 	"malla/httpapi/cli/exit"
 	"malla/httpapi/cli/local"
 	"malla/node/convert/survey"
@@ -187,4 +188,7 @@ func (s *Shrinker) remember(ctx context.Context, f *film) {
 	}
 }
 
-func (s *Shrinker) isKnownDamaged(path string) bool { return false }
+func (s *Shrinker) isKnownDamaged(path string) bool {
+	result, _ := checked.Find(s.opts.StateDir, path)
+	return result.IsDamaged()
+}

@@ -32,7 +32,7 @@ const (
 // The state stores only the text of an objection. These words show its kind.
 const (
 	sizeWords   = " % of its size, and may have at most "
-	damageWords = "it is damaged"
+	damageWords = "the result would be incomplete"
 )
 
 // TooLarge returns the objection to a result with a size in percent of its original. verb is "has", or more careful.
@@ -40,7 +40,7 @@ func TooLarge(verb string, percent, most int64) Objection {
 	return Objection(fmt.Sprintf("the result %s %d%s%d %%", verb, percent, sizeWords, most))
 }
 
-// Damaged returns the objection to a file with a note about its damage.
+// Damaged returns the objection to a file with a note about a flaw.
 func Damaged(text string) Objection {
 	return Objection(damageWords + ". " + strings.TrimSuffix(text, "."))
 }

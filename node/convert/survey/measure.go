@@ -78,7 +78,7 @@ func (s *Surveyor) trackRates(ctx context.Context, p ffmpeg.Params) (rates map[i
 
 // measureVideo predicts the video of the result. It takes several rounds of samples if the CRF must be searched.
 func (s *Surveyor) measureVideo(ctx context.Context, files ffmpeg.Params, p plan.Plan) (plan.Measurement, error) {
-	p = p.With(p.ForEncoders([]uint64{s.ffmpeg.EncoderBits()}))
+	p = p.With(p.ForEncoders([]uint64{ffmpeg.EncoderBits(s.ffmpeg.Encoders())}))
 	sampler := p.Sampler()
 	if err := sampler.Check(); err != nil {
 		return plan.Measurement{}, err
