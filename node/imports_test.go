@@ -117,6 +117,7 @@ var mayImport = map[string][]string{
 	"examples/rest/webhook": {"httpapi/api", "tools"},
 	// makes a state that no number of requests makes in time
 	"node/tools/bench": {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs",
+		"httpapi/cli/shrink",
 		"node/convert/encode", "node/convert/proof", "node/convert/spec", "node/convert/visual", "cluster/joincode", "node/helper", "node/helper/wire",
 		"httpapi/cli/checked", "httpapi/cli/local"},
 	// blobs only for ChunkSize

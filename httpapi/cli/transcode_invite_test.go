@@ -44,7 +44,7 @@ func TestInviteMentionsANodeThatRunsHere(t *testing.T) {
 		env := r.env
 		env.Stderr, env.LocalURL = &said, func(string) (string, error) { return r.mesh.Node(0).URL(), nil }
 		env.StartNode = func(context.Context, string) (TempNode, error) { return TempNode{}, nil }
-		if _, err := (TranscodeCmd{}).startNode(&env); err != nil || !strings.Contains(said.String(), "malla login --server "+r.mesh.Node(0).URL()) {
+		if _, err := startNode(&env, &session{}, "key", false); err != nil || !strings.Contains(said.String(), "malla login --server "+r.mesh.Node(0).URL()) {
 			t.Errorf("got %q, %v, want the way to use that node", said.String(), err)
 		}
 	})

@@ -120,3 +120,32 @@ func FuzzTimes(f *testing.F) {
 		}
 	})
 }
+
+func TestProofAllowsOnlyTheRemovedTracksToBeMissing(t *testing.T) {
+	suite.Slow(t)
+	r := ffmpegtest.Runner(t)
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=64x48:r=10:d=8 -f lavfi -i sine=d=8 -f lavfi -i sine=880:d=8"+
+		" -map 0 -map 1 -map 2 -c:v libx264 -g 10 -c:a ac3 -metadata:s:a:0 title=Latino")...)
+	info := ffmpegtest.Probe(t, r, in)
+	for name, row := range map[string]struct {
+		args    string
+		removed []int
+		want    string
+	}{
+		"the named track": {"-map -0:1", []int{1}, ""},
+		"another track":   {"-map -0:2", []int{1}, "audio track 2 is not identical"},
+		"all audio":       {"-an", []int{1, 2}, "last audio track"},
+		"a late frame":    {"-map -0:1 -bsf:v noise=drop=eq(n\\,75)", []int{1}, "80 frames and the result 79"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "another_track", "a_late_frame")
+			t.Parallel()
+			out := ffmpegtest.Make(t, "out.mkv", strings.Fields("-i "+in+" -map 0 -c copy "+row.args)...)
+			claim := Claim{Made: info, Visual: true, Copied: true, Removed: row.removed}
+			got, err := Compare(t.Context(), r, ffmpeg.Params{Input: in, Output: out, Info: info}, claim, func(ffmpeg.Progress) {})
+			if err != nil || !strings.Contains(got.Difference, row.want) || (row.want == "" && got.Score < 99) {
+				t.Errorf("got %+v and %v, want %q", got, err, row.want)
+			}
+		})
+	}
+}
