@@ -13,11 +13,11 @@ import (
 // and names the others.
 var helpGroups = []struct{ title, commands string }{
 	{"Get started", "transcode shrink demo serve login put convert get"},
-	{"Library", "ls mv rm trash play playlist share links import keep waiting lost check"},
+	{"Library", "ls mv rm trash play playlist share links import keep waiting lost"},
 	{"Jobs", "jobs job wait log cancel retry priority presets rules webhooks"},
 	{"Account", "logout password second-factor sessions tokens apps usage"},
 	{"Mesh", "status health nodes zones settings users folders audit secret"},
-	{"Recovery", "backup restore recover fsck"},
+	{"Recovery", "check backup restore recover fsck"},
 	{"Other", "help completion version"},
 }
 

@@ -154,7 +154,12 @@ func describeDamage(result api.CheckResult) string {
 }
 
 // clock rounds down, so that a player that seeks there shows the damage.
-func clock(seconds float64) string { return screen.Clock(float64(int(seconds))) }
+func clock(seconds float64) string {
+	if seconds < 1 {
+		return "0:00"
+	}
+	return screen.Clock(float64(int(seconds)))
+}
 
 func length(seconds float64) string {
 	if seconds >= 120 {

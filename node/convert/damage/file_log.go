@@ -90,7 +90,7 @@ func (l *fileLog) takeError(line string) {
 	switch {
 	case culprit != ffmpeg.VideoDecoder || l.keyed || at > longestLeadIn:
 		l.fail(culprit)
-	case !leadingLine.MatchString(line):
+	case !leadingLine.MatchString(line) && ffmpeg.CulpritOf(line, l.scope.Info) != "": // some encoders put junk into the first packet
 		l.leadIn = Merge(append(l.leadIn, Spot{From: at, To: at}))
 	}
 }
