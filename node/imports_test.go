@@ -136,7 +136,8 @@ var mayImport = map[string][]string{
 	"node/convert/proof":   {"node/convert/visual", "node/ffmpeg", "node/media"},
 	"node/convert/encode": {"node/convert/visual", "node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/survey": {"node/convert/encode", "node/convert/replace", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media", "cluster/cgroup"},
+	"node/convert/survey": {"node/convert/encode", "node/convert/replace", "node/convert/plan", "node/convert/spec",
+		"node/ffmpeg", "node/media", "cluster/cgroup"},
 	"node/convert/worker": {"node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},

@@ -79,7 +79,7 @@ type Commands struct {
 	Health   HealthCmd   `cmd:"" help:"Check the health of a node and report it in the exit code."`
 
 	Transcode TranscodeCmd    `cmd:"" help:"Encode a local file or folder on all your machines."`
-	Shrink    ShrinkFolderCmd `cmd:"" help:"Replace the films in a local folder with smaller ones that look the same."`
+	Shrink    ShrinkFolderCmd `cmd:"" help:"Replace the films in a local folder with smaller ones."`
 
 	Help       helpCmd       `cmd:"" help:"List the commands, or show the help of one."`
 	Completion CompletionCmd `cmd:"" help:"Print a shell completion script."`

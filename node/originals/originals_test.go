@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/node/nodetest/ramdir"
+	"malla/node/nodetest/suite"
 )
 
 const (
@@ -230,6 +231,7 @@ func TestReplaceSurvivesAFaultAtEachOperation(t *testing.T) {
 }
 
 func TestReplaceWithoutKeepingSurvivesAFaultAtEachOperation(t *testing.T) {
+	suite.Slow(t)
 	eachFault(t, func(t *testing.T, film string, sound, faulty disk) {
 		r, dir := replacementFor(t, film), filepath.Dir(film)
 		r.Keep = 0
@@ -252,6 +254,7 @@ func TestReplaceWithoutKeepingSurvivesAFaultAtEachOperation(t *testing.T) {
 }
 
 func TestUndoSurvivesAFaultAtEachOperation(t *testing.T) {
+	suite.Slow(t)
 	eachFault(t, func(t *testing.T, film string, sound, faulty disk) {
 		if _, err := faulty.undo(must(sound.replace(replacementFor(t, film)))); err == nil && textOf(film) != originalText {
 			t.Fatal("success without the original")
@@ -261,6 +264,7 @@ func TestUndoSurvivesAFaultAtEachOperation(t *testing.T) {
 }
 
 func TestDeleteSurvivesAFaultAtEachOperation(t *testing.T) {
+	suite.Slow(t)
 	eachFault(t, func(t *testing.T, film string, sound, faulty disk) {
 		k := must(sound.replace(replacementFor(t, film)))
 		_ = faulty.delete(k, k.checkSpare)

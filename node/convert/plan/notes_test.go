@@ -55,12 +55,13 @@ func TestNotesNameWhatIsLost(t *testing.T) {
 func TestNotesCoverEveryFieldOfAStream(t *testing.T) {
 	covered := strings.Fields(strings.Join([]string{
 		"Index Variant Type Cover Traits Unused Merged Programme Spliced Outlasted OpenEnded HeldUntil", // which streams are compared
-		"Start Duration FPS",       // the check compares the times
-		"BitRate",                  // follows from the options
-		"Mirrored Interlaced",      // applied to the pixels; see fieldNotes
-		"WrongRate MatroskaWebVTT", // say how to read the input
-		"FullLanguage",             // check.HeaderNotes compares it
-		"Default",                  // set anew in every output
+		"Start Duration FPS",                // the check compares the times
+		"BitRate",                           // follows from the options
+		"Mirrored Interlaced",               // applied to the pixels; see fieldNotes
+		"WrongRate MatroskaWebVTT",          // say how to read the input
+		"FullLanguage Described Commentary", // check.HeaderNotes compares them
+		"Shrunk",                            // names the encoder
+		"Default",                           // set anew in every output
 	}, " "))
 	for _, p := range properties {
 		covered = append(covered, strings.Fields(p.fields)...)

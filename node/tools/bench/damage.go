@@ -76,19 +76,15 @@ func (s settings) compareCheck(ctx context.Context, films []string) (theirs, our
 	return theirs, ours, err
 }
 
-// checkAgain measures a second run. Its files are sparse, and their results are written without a first run.
+// checkAgain measures a second run. The results are written without a first run.
 func (s settings) checkAgain(ctx context.Context, out *report) error {
-	const files, size, mostSeconds, mostMB = 10_000, 1 << 30, 10, 200
 	dir := filepath.Join(s.dir, "library")
-	for i := range files {
-		path := filepath.Join(dir, fmt.Sprint("Film ", i), fmt.Sprint("Film ", i, ".mkv"))
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o644), os.Truncate(path, size)); err != nil {
-			return err
-		}
+	err := writeSparseFilms(dir, func(path string) error {
 		version, _ := local.Stat(path)
-		if err := checked.Remember(filepath.Join(s.dir, "config"), path, version, api.CheckResult{Status: api.FileIntact}); err != nil {
-			return err
-		}
+		return checked.Remember(filepath.Join(s.dir, "config"), path, version, api.CheckResult{Status: api.FileIntact})
+	})
+	if err != nil {
+		return err
 	}
 
 	var said bytes.Buffer
@@ -98,14 +94,31 @@ func (s settings) checkAgain(ctx context.Context, out *report) error {
 	if err != nil { // as after reading any of these files, which have only zeros
 		return fmt.Errorf("malla check: %w: %.1000s", err, &said)
 	}
+	reportSecondRun(out, run)
+	return os.RemoveAll(dir)
+}
 
+const sparseFilms, sparseFilmSize = 10_000, 1 << 30
+
+// writeSparseFilms makes a large library that takes no space, and calls made for each file.
+func writeSparseFilms(dir string, made func(path string) error) error {
+	for i := range sparseFilms {
+		path := filepath.Join(dir, fmt.Sprint("Film ", i), fmt.Sprint("Film ", i, ".mkv"))
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o644), os.Truncate(path, sparseFilmSize), made(path)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func reportSecondRun(out *report, run filmRun) {
+	const mostSeconds, mostMB = 10, 200
 	megabytes := float64(run.memory) / 1e6
-	out.title("A second run over %d unchanged files", files)
+	out.title("A second run over %d unchanged files", sparseFilms)
 	out.table([][]string{
 		{"", "result", "limit", "verdict"},
 		{"time", seconds(run.seconds), seconds(mostSeconds), out.atMost(run.seconds, mostSeconds)},
 		{"memory", fmt.Sprintf("%.0f MB", megabytes), fmt.Sprint(mostMB, " MB"), out.atMost(megabytes, mostMB)},
-		{"read, mostly results", fmt.Sprintf("%.0f MB", run.read/1e6), "no film", out.atMost(run.read, size/10)},
+		{"read, mostly results", fmt.Sprintf("%.0f MB", run.read/1e6), "no film", out.atMost(run.read, sparseFilmSize/10)},
 	})
-	return os.RemoveAll(dir)
 }
