@@ -20,7 +20,7 @@ func (s Source) giveAttributes(f *os.File) {
 
 // giveDate gives a closed file the date of the source: a share may set it again when a file is closed.
 func (s Source) giveDate(path string) error {
-	if err := os.Chtimes(path, time.Time{}, s.Info.ModTime()); files.IsDiskFailure(err) {
+	if err := os.Chtimes(path, time.Now(), s.Info.ModTime()); files.IsDiskFailure(err) { // exFAT through FUSE needs both
 		return err
 	}
 	return nil

@@ -51,8 +51,8 @@ func shrinkPart(ctx context.Context, s settings, out *report) error {
 	return err
 }
 
-// library makes a new folder with some films.
-func (s settings) library(ctx context.Context, films []libraryFilm) (string, error) {
+// newLibrary makes a new folder with some films.
+func (s settings) newLibrary(ctx context.Context, films []libraryFilm) (string, error) {
 	footage, err := s.realFilm(ctx)
 	if err != nil {
 		return "", err
@@ -105,7 +105,7 @@ func (s settings) shrink(ctx context.Context, env []string, args ...string) (run
 
 func (s settings) shrinkAlone(ctx context.Context, out *report) error {
 	const mostTime, mostError = 1.2, 0.15
-	dir, err := s.library(ctx, mixedLibrary)
+	dir, err := s.newLibrary(ctx, mixedLibrary)
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (s settings) shrinkAlone(ctx context.Context, out *report) error {
 	if err != nil {
 		return err
 	}
-	if dir, err = s.library(ctx, mixedLibrary); err != nil {
+	if dir, err = s.newLibrary(ctx, mixedLibrary); err != nil {
 		return err
 	}
 	dry, err := s.shrink(ctx, nil, dir, "--dry-run")
@@ -155,7 +155,7 @@ func (s settings) shrinkOnNodes(ctx context.Context, out *report) error {
 	const least = 2.7
 	var took []float64
 	for _, nodes := range []int{1, 3} {
-		dir, err := s.library(ctx, mixedLibrary[1:4])
+		dir, err := s.newLibrary(ctx, mixedLibrary[1:4])
 		if err != nil {
 			return err
 		}
