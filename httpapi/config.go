@@ -94,6 +94,8 @@ type Config struct {
 
 	// Browse lists a folder on a node's machine, or the usual places if dir is empty. Nil: refused.
 	Browse func(ctx context.Context, node state.NodeID, dir string) (api.Directory, error)
+	// CheckWritable returns why the node of a served folder cannot write to it. Nil: replacing cannot be allowed.
+	CheckWritable func(context.Context, state.Source) error
 
 	// StreamStatus reports whether an item's video can be streamed without re-encoding, and its
 	// recent encoding speed in seconds of video per second. Nil: unknown.

@@ -94,7 +94,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 	return slices.Concat(people.Routes(), lists.Routes(), shares.Routes(), []endpoint.Group{
 		live.Routes(),
 		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
-		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse}).Routes(),
+		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse, CheckWritable: cfg.CheckWritable}).Routes(),
 		nodeRoutes(),
 		a.playback.Routes(),
 		conversions.Routes(),

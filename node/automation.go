@@ -13,7 +13,7 @@ import (
 // runRules runs the users' rules while this node leads.
 func (n *Node) runRules(ctx context.Context) error {
 	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Alive: n.peers.alive,
-		Readable: n.isReadable, Now: n.cluster.Now, Logger: n.log}
+		Readable: n.isReadable, Objection: folderChecks{n}.objection, Now: n.cluster.Now, Logger: n.log}
 	n.cluster.RunAsLeader(ctx, func(ctx context.Context) { rules.Run(ctx, cfg) })
 	return ctx.Err()
 }

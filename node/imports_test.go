@@ -44,7 +44,7 @@ var mayImport = map[string][]string{
 	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
 	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":     {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
-	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
+	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media", "node/originals"},
 	"node/originals":    {"blobs/files"},
 	"node/joining":      {"cluster/joincode", "cluster/state", "cluster/transport", "blobs/files", "httpapi/auth"},
 	"cluster/joincode":  {},

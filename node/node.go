@@ -527,6 +527,7 @@ func (n *Node) openAPI() error {
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,
 		Checker:        checker,
+		CheckWritable:  folderChecks{n}.checkWritable,
 		TooFew:         n.replica.Uncopied,
 		Wanted:         n.requestPreviews,
 		Streams:        n.streams,
@@ -574,6 +575,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("GET "+historyPath, http.HandlerFunc(n.serveHistory))
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
 	n.link.Handle("POST "+checkPath, checker)
+	n.link.Handle("GET "+folderCheckPath, folderChecks{n})
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})
@@ -584,6 +586,8 @@ func (n *Node) openAPI() error {
 		Arrive:     n.importer.ImportUpload,
 		Store:      n.files,
 		Uploads:    n.uploads,
+		Blobs:      n.replica,
+		CatchUp:    n.catchUp,
 		Stored:     n.replica.Stored,
 		Nowhere:    n.replica.Nowhere,
 		Dir:        filepath.Join(n.cfg.Data, "folders"),

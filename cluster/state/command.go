@@ -234,6 +234,8 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"KeepTempFile":      decodeAs[KeepTempFile],
 	"CancelBatch":       decodeAs[CancelBatch],
 	"ChooseCRF":         decodeAs[ChooseCRF],
+	"NoteUnwritten":     decodeAs[NoteUnwritten],
+	"ReplaceServedFile": decodeAs[ReplaceServedFile],
 	"KeepOriginal":      decodeAs[KeepOriginal],
 	"RedoParts":         decodeAs[RedoParts],
 	"RefitSegments":     decodeAs[RefitSegments],

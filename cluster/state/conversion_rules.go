@@ -171,10 +171,12 @@ func (c ChangeRule) apply(t *tx) (string, error) {
 	return string(r.ID), nil
 }
 
-// stopRuleJobs cancels the jobs of a rule as if they had never started.
+// stopRuleJobs cancels the jobs of a rule as if they had never started, and drops the results that wait for a folder.
 func (t *tx) stopRuleJobs(id RuleID, at time.Time) {
-	for _, f := range slices.Collect(t.view().RuleFilesIn(id, Converting)) {
-		t.releaseRuleFile(f, at)
+	for _, s := range []RuleFileState{Converting, AwaitsFolder} {
+		for _, f := range slices.Collect(t.view().RuleFilesIn(id, s)) {
+			t.releaseRuleFile(f, at)
+		}
 	}
 }
 

@@ -20,6 +20,7 @@ const (
 	ConversionFailed  RuleFileState = "failed"  // it is tried again until it has failed MaxRuleFailures times
 	ConversionSkipped RuleFileState = "skipped" // the job was canceled, or its result was not kept
 	AwaitsRoom        RuleFileState = "no_room" // its result did not fit within the owner's quota; since FilmLevel
+	AwaitsFolder      RuleFileState = "writing" // the node of a served file has yet to write its result; since PreserveLevel
 	Final             RuleFileState = "final"   // it has replaced an original, or is one that was replaced: no rule replaces it
 )
 
@@ -57,9 +58,11 @@ type RuleFile struct {
 	Room     int64       `json:"room,omitempty"`     // bytes that the owner had left when it began to await room
 	Replaced *blobs.Blob `json:"replaced,omitempty"` // the original of an item that is Final
 
+	Result *WaitingResult `json:"result,omitempty"` // in the state AwaitsFolder
+
 	// Of a file in the trash.
 	ReplacedIn MediaID `json:"replaced_in,omitempty"` // the item that had it as its content
-	ReplacedBy RuleID  `json:"replaced_by,omitempty"` // only for an original
+	ReplacedBy RuleID  `json:"replaced_by,omitempty"` // only for an original, or for a served item
 }
 
 var ruleFiles = table[RuleFile]{Table: memdb.Table[RuleFile]{
@@ -81,7 +84,7 @@ var ruleFiles = table[RuleFile]{Table: memdb.Table[RuleFile]{
 	Sums: map[string]func(*RuleFile) (string, int64){
 		"bytes": func(f *RuleFile) (string, int64) { return key(string(f.Rule)), f.Size },
 	},
-}}
+}, blobsOf: (*RuleFile).referencedBlobs}
 
 func (t *tx) putRuleFile(f RuleFile) {
 	f.Modified = t.index
@@ -122,7 +125,8 @@ func (v *View) MayTake(r *ConversionRule, m *Media) bool {
 		}
 	}
 	final, _ := v.RuleFile(m.ID, finalTarget)
-	return !m.Content.ByRule && (!r.Replace || m.isReplaceable() && final.Input != m.Content.Blob.Ref)
+	replaceable := (m.isReplaceable() && final.Input != m.Content.Blob.Ref) || v.MayReplaceInFolder(m)
+	return !m.Content.ByRule && (!r.Replace || replaceable)
 }
 
 // startRuleJob records that a new job converts an item for its rule.
@@ -353,7 +357,7 @@ func (t *tx) protectCopies(f RuleFile, m *Media) {
 
 // passToCopy gives a record to another item with the same content, and reports whether there is one.
 func (t *tx) passToCopy(f RuleFile, m *Media, at time.Time) bool {
-	if f.State == Converting || m.Within != nil || !m.Had(f.Input) {
+	if f.State == Converting || f.State == AwaitsFolder || m.Within != nil || !m.Had(f.Input) {
 		return false
 	}
 	copies := slices.DeleteFunc(collect(t.view().ItemsWithContent(m.Content.Blob.Ref)), func(other *Media) bool {

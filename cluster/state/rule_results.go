@@ -47,6 +47,12 @@ func (t *tx) completeRuleJob(j *Job, out Content, id MediaID, at time.Time) erro
 		t.putRuleFile(f)
 		return nil
 	}
+	if r.Replace && m.Source != "" {
+		f.State, f.Result = AwaitsFolder, &WaitingResult{out.Blob, j.Format}
+		t.putRuleFile(f)
+		j.Output, j.OutputName = m.ID, m.ResultName(j.Format)
+		return nil
+	}
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
 		t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
 		return err
@@ -112,13 +118,19 @@ type Verdict struct {
 
 // whyNotReplace returns why the output of a job must not replace an item, or "".
 func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) string {
-	switch v, ext := t.view(), "."+r.Preset.Format; {
+	ext := "." + r.Preset.Format
+	if m.Source != "" {
+		ext = extensionOf(m.ResultName(j.Format))
+	}
+	switch v := t.view(); {
 	case v.Level() < FilmLevel:
 		return t.judgeAtLevel9(r, m, j, out)
 	case j.Verdict == nil:
 		return OriginalKept + "the result was not compared with it."
 	case j.Verdict.For != m.Version() || !v.MayTake(r, m) || !v.IsBelow(m, v.RuleFolder(r)):
 		return OriginalKept + "it has changed or moved."
+	case m.Unhashed():
+		return OriginalKept + "it has not been hashed yet."
 	case j.Verdict.Objection == "" && t.isNameTaken(m, ext):
 		return fmt.Sprintf("%sits folder already has a file named %s.", OriginalKept, withExtension(m.FileName(), ext))
 	}
@@ -207,8 +219,11 @@ func (t *tx) swapContent(old, next *Media, ext string, x Trashed) *Media {
 	t.detachFromFolder(&x.Media)
 	x.Media.ID = id
 	trash.put(t, &x)
+	return t.setContent(old, *old, next, ext, x.At)
+}
 
-	m := *old
+// setContent saves m, a copy of the item old, with the content of next and an extension. No rule replaces it afterwards.
+func (t *tx) setContent(old *Media, m Media, next *Media, ext string, at time.Time) *Media {
 	m.Content, m.Modified, m.Marks, m.Recording, m.Irregular, m.Looks = next.Content, t.index, next.Marks, next.Recording, next.Irregular, next.Looks
 	t.nameAfterFile(&m, withExtension(old.Name, ext))
 	if name := withExtension(old.FileName(), ext); m.Folder != "" && name != m.Name {
@@ -224,6 +239,6 @@ func (t *tx) swapContent(old, next *Media, ext string, x Trashed) *Media {
 			t.putRuleFile(same)
 		}
 	}
-	t.markFinal(&m, x.At)
+	t.markFinal(&m, at)
 	return &m
 }

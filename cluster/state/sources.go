@@ -14,7 +14,7 @@ import (
 type SourceID string
 
 // A Source is a served folder: a directory on a node's machine whose files are library items that
-// stay in place. malla never writes to it.
+// stay in place. malla writes to it only with AllowsReplace.
 type Source struct {
 	ID      SourceID  `json:"id"`
 	Node    NodeID    `json:"node"`
@@ -48,6 +48,8 @@ type Source struct {
 	// Since UnhashedLevel.
 	Wanted []blobs.Ref `json:"wanted,omitempty"` // files to hash first: see [WantHashes]
 	Unread []string    `json:"unread,omitempty"` // subfolders and files that are unreadable or unmounted; at most MaxUnread
+
+	AllowsReplace bool `json:"allows_replace,omitempty"` // the owner's rules may replace its files; set by [ChangeSource]; since PreserveLevel
 }
 
 // MaxUnread is the maximum number of unreadable paths recorded per folder.
@@ -79,7 +81,12 @@ type AddSource struct {
 	Source Source `json:"source"`
 }
 
-func (AddSource) level() int { return PlaceLevel }
+func (c AddSource) level() int {
+	if c.Source.AllowsReplace {
+		return PreserveLevel
+	}
+	return PlaceLevel
+}
 
 func (c AddSource) apply(t *tx) (string, error) {
 	s := c.Source
@@ -141,9 +148,14 @@ type ChangeSource struct {
 	Follow *bool    `json:"follow,omitempty"`
 	Gone   bool     `json:"gone,omitempty"` // confirms that the missing files were deleted
 	Scan   bool     `json:"scan,omitempty"` // requests a full scan; since ArrivalLevel
+
+	AllowsReplace *bool `json:"allows_replace,omitempty"` // a new node turns it off; since PreserveLevel
 }
 
 func (c ChangeSource) level() int {
+	if c.AllowsReplace != nil {
+		return PreserveLevel
+	}
 	if c.Node != "" || c.Scan {
 		return ArrivalLevel
 	}
@@ -182,6 +194,11 @@ func (c ChangeSource) apply(t *tx) (string, error) {
 	}
 	if c.Follow != nil {
 		s.Follow = *c.Follow
+	}
+	if c.AllowsReplace != nil {
+		t.setAllowsReplace(&s, *c.AllowsReplace)
+	} else if c.Node != "" { // the path may mean another folder there
+		t.setAllowsReplace(&s, false)
 	}
 	if c.Gone {
 		s.AsksAt = time.Time{}

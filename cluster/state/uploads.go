@@ -84,6 +84,14 @@ type Arrival struct {
 	Held      bool      // see [TempFile]
 	Recording uint64    // of a file in a served folder: see [Media]
 	Extends   blobs.Ref // SHA-256 of the earlier version of that file, if data was only appended to it
+
+	Replaces *Predecessor // of a file in a served folder; may be nil
+}
+
+// A Predecessor is the served file that another one is a new encoding of, or the original of. See [ReplaceServedFile].
+type Predecessor struct {
+	ServedVersion
+	Presumed bool // only names and dates say so
 }
 
 // BeginUpload reserves quota for an upload before its first byte. It fails with Full if the owner

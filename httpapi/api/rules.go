@@ -23,7 +23,7 @@ type NewRule struct {
 	MinAgeDays int      `json:"min_age_days,omitempty"` // since the file was modified or, if that is unknown, added
 
 	MaxBytes int64   `json:"max_bytes,omitempty"` // storage limit for the rule's versions
-	Replace  bool    `json:"replace,omitempty"`   // replace the uploaded originals in the folder, if the result is smaller and as good
+	Replace  bool    `json:"replace,omitempty"`   // replace the originals in the folder, if the result is smaller and as good
 	MinSSIM  float64 `json:"min_ssim,omitempty"`  // SSIM that a video needs for that, instead of the visual score
 
 	AllowConvertOnly bool `json:"allow_convert_only,omitempty"` // convert-only nodes may make what replaces the originals
@@ -55,7 +55,7 @@ type Rule struct {
 	Failed     int   `json:"failed"`
 	Skipped    int   `json:"skipped"`     // files whose job was canceled, or whose result was not kept
 	Replaced   int   `json:"replaced"`    // originals
-	Saved      int64 `json:"saved_bytes"` // by replacing them, once they have left the trash
+	Saved      int64 `json:"saved_bytes"` // by replacing them, once they have expired
 
 	Remaining *RulePreview  `json:"remaining,omitempty"` // included only when a single rule is requested
 	Problems  []RuleProblem `json:"problems,omitempty"`  // likewise: up to 100 failed and 100 skipped files

@@ -25,6 +25,8 @@ type Source struct {
 	Files    int       `json:"files"`
 	Missing  int       `json:"missing"` // number of missing files
 
+	AllowReplace bool `json:"allow_replace,omitzero"` // the owner's rules with replace may replace its files
+
 	Scanning bool `json:"scanning,omitzero"` // the node is scanning it, or is about to
 	Read     int  `json:"read,omitzero"`     // files that a scan of more than a second has read so far
 	ToRead   int  `json:"to_read,omitzero"`  // new and changed files that it found
@@ -57,6 +59,8 @@ type SourceChange struct {
 	Follow *bool `json:"follow,omitempty"`
 	Gone   bool  `json:"gone,omitempty"` // confirms that the missing files were deleted
 	Scan   bool  `json:"scan,omitempty"` // starts a scan
+
+	AllowReplace *bool `json:"allow_replace,omitempty"` // lets the owner's rules with replace replace its files
 }
 
 // Uncopied describes the files of a served folder that other nodes do not have.

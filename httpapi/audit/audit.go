@@ -104,6 +104,10 @@ func Entries(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.LinkRevoked, "")
 	case state.AddSource:
 		return one(state.SourceAdded, x.Source.Owner)
+	case state.ChangeSource:
+		if s, _ := view.Source(x.ID); x.AllowsReplace != nil && *x.AllowsReplace != s.AllowsReplace {
+			return one(state.SettingsChanged, s.Owner, "allow_replace="+strconv.FormatBool(*x.AllowsReplace), "external folder /"+s.As)
+		}
 	case state.RemoveSource:
 		s, _ := view.Source(x.ID)
 		return one(state.SourceRemoved, s.Owner)

@@ -28,7 +28,7 @@ type RulesCmd struct {
 // Help is shown by --help.
 func (RulesCmd) Help() string {
 	return `A rule keeps a version of each of its files, now and later. It converts only while the
-nodes have nothing else to do. With --replace, it replaces uploaded originals instead, if
+nodes have nothing else to do. With --replace, it replaces the originals instead, if
 the result is at least 20 % smaller and as good.
 
     malla rules add phone --folder Films
@@ -105,7 +105,7 @@ type RulesAddCmd struct {
 	MinAge     int      `placeholder:"DAYS" help:"Only files that are at least this old."`
 
 	Limit            string  `placeholder:"SIZE" help:"Storage limit for the versions, such as 100GB."`
-	Replace          bool    `help:"Replace uploaded originals. They go to the trash."`
+	Replace          bool    `help:"Replace the originals, which are kept for at least a week."`
 	MinSSIM          float64 `name:"min-ssim" placeholder:"NUMBER" help:"Replace a video if each second has this SSIM, instead of by its visual score."`
 	AllowConvertOnly bool    `help:"With --replace, let convert-only nodes encode too. You must trust their owners."`
 	DryRun           bool    `short:"n" help:"Only show what the rule would do."`

@@ -23,15 +23,15 @@ type FoldersCmd struct {
 	List   FoldersListCmd   `cmd:"" default:"withargs" help:"List served folders."`
 	Add    FoldersAddCmd    `cmd:"" help:"Serve an existing folder on a node."`
 	Scan   FoldersScanCmd   `cmd:"" help:"Scan folders for changes now."`
-	Change FoldersChangeCmd `cmd:"" help:"Change the number of copies, or how deleted files are handled."`
+	Change FoldersChangeCmd `cmd:"" help:"Change the settings of a served folder."`
 	Rm     FoldersRmCmd     `cmd:"" help:"Stop serving a folder. Its files are not deleted from the disk."`
 }
 
 // Help is shown by --help.
 func (FoldersCmd) Help() string {
 	return `A node can serve an existing folder without copying its files. It scans the folder every
-hour, and sooner if the operating system reports changes. malla never writes, renames or
-deletes files in the folder.
+hour, and sooner if the operating system reports changes. malla writes nothing to the
+folder, unless you allow rules to replace its files.
 
     malla folders add /mnt/nas/music
     malla folders add /mnt/nas/films --as Films --copies 1
@@ -98,6 +98,9 @@ func stateOf(f api.Source) string {
 	}
 	if f.Missing > 0 {
 		all = append(all, fileCount(f.Missing)+" missing")
+	}
+	if f.AllowReplace {
+		all = append(all, "rules may replace files")
 	}
 	if f.Follow && !f.AsksAt.IsZero() {
 		all = append(all, "many files disappeared at once: if they were deleted, confirm with malla folders change --gone "+f.Dir)
@@ -199,6 +202,9 @@ type FoldersChangeCmd struct {
 	Follow   bool   `xor:"follow" help:"Move files to the trash when they have been missing for 30 days."`
 	NoFollow bool   `xor:"follow" help:"Keep missing files in the library, marked as missing."`
 	Gone     bool   `help:"Confirm that all missing files were deleted on purpose."`
+
+	AllowReplace   bool `xor:"replace" help:"Let the owner's rules with --replace, also existing ones, replace files in the folder."`
+	NoAllowReplace bool `xor:"replace" help:"Write nothing to the folder. This is the default."`
 }
 
 // Run applies the changes.
@@ -207,8 +213,11 @@ func (c FoldersChangeCmd) Run(env *Env, s *session) error {
 	if c.Follow || c.NoFollow {
 		ask.Follow = &c.Follow
 	}
+	if c.AllowReplace || c.NoAllowReplace {
+		ask.AllowReplace = &c.AllowReplace
+	}
 	if ask == (api.SourceChange{}) {
-		return Usage("specify what to change: --copies, --follow, --no-follow or --gone")
+		return Usage("specify what to change: --copies, --follow, --no-follow, --allow-replace, --no-allow-replace or --gone")
 	}
 	f, err := s.source(env, c.Dir, c.Node)
 	if err != nil {
@@ -218,8 +227,14 @@ func (c FoldersChangeCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	return c.print(env, changed, "%s: %s, %s\n", sanitize(changed.Dir), copies(changed.Copies),
-		map[bool]string{true: "deleted files move to the trash after 30 days", false: "deleted files stay listed as missing"}[changed.Follow])
+	replacing := ""
+	if changed.AllowReplace {
+		replacing = ", " + sanitize(changed.Owner) + "'s rules may replace files"
+	} else if c.NoAllowReplace {
+		replacing = ", no files are replaced"
+	}
+	return c.print(env, changed, "%s: %s, %s%s\n", sanitize(changed.Dir), copies(changed.Copies),
+		map[bool]string{true: "deleted files move to the trash after 30 days", false: "deleted files stay listed as missing"}[changed.Follow], replacing)
 }
 
 // copies formats a number of copies.

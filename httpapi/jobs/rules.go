@@ -59,7 +59,34 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 	if r.Preset.Kind != "video" && (r.NextEpisodes > 0 || r.If.MinHeight > 0 || r.If.MaxHeight > 0) {
 		return r, state.InvalidField("preset", "is for audio, so it takes no videos: choose another")
 	}
-	return r, cmp.Or(c.CheckRule(&r), c.findRuleFiles(&r, &ask))
+	if err := cmp.Or(c.CheckRule(&r), c.findRuleFiles(&r, &ask)); err != nil {
+		return r, err
+	}
+	return r, checkMayReplace(c.View(), &r)
+}
+
+// checkMayReplace refuses a replacing rule for a folder whose files are all in served folders that do not allow it.
+func checkMayReplace(v *state.View, r *state.ConversionRule) error {
+	if !r.Replace || r.Folder == state.Root {
+		return nil
+	}
+	refusal := ""
+	for m := range v.MediaOf(r.Owner) {
+		if !v.IsBelow(m, r.Folder) {
+			continue
+		}
+		s, served := v.Source(m.Source)
+		if !served || s.AllowsReplace {
+			return nil
+		}
+		if refusal == "" {
+			refusal = v.ReplacingRefusal(&s)
+		}
+	}
+	if refusal != "" {
+		return state.InvalidField("replace", "is refused: %s", refusal)
+	}
+	return nil
 }
 
 // checkRuleFields validates what needs no state.
@@ -263,6 +290,7 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 		Converting: v.CountRuleFiles(r.ID, state.Converting), Versions: v.CountRuleFiles(r.ID, state.HasVersion), Bytes: v.RuleBytes(r.ID),
 		Failed: v.CountRuleFiles(r.ID, state.ConversionFailed), Skipped: v.CountRuleFiles(r.ID, state.ConversionSkipped), Replaced: r.Replaced, Saved: r.Saved,
 	}
+	wire.Converting += v.CountRuleFiles(r.ID, state.AwaitsFolder)
 	if !r.Visual {
 		wire.MinSSIM = r.MinSSIM
 	}

@@ -23,8 +23,9 @@ type Server struct {
 	Nodes *nodes.Server
 
 	// These are documented in httpapi.Config, and may be nil.
-	Uncopied func(context.Context, state.SourceID) (api.Uncopied, error)
-	Browse   func(ctx context.Context, node state.NodeID, dir string) (api.Directory, error)
+	Uncopied      func(context.Context, state.SourceID) (api.Uncopied, error)
+	Browse        func(ctx context.Context, node state.NodeID, dir string) (api.Directory, error)
+	CheckWritable func(context.Context, state.Source) error
 }
 
 // A call is one request to a route of this package.
@@ -64,7 +65,7 @@ func (s *Server) Routes() endpoint.Group {
 				Text: "Serve an existing folder from a node",
 				More: "Nothing is copied, unless `copies` says how many other nodes also store the files. " +
 					"With `follow`, files that have been missing from the folder for 30 days go to the trash. " +
-					"malla never writes to the folder.",
+					"malla does not write to the folder until you set `allow_replace`.",
 				Takes: api.NewSource{Dir: "/mnt/nas/music", As: new("Music")},
 				Gives: api.Source{},
 			},
@@ -77,9 +78,10 @@ func (s *Server) Routes() endpoint.Group {
 			Handle: s.handle(call.changeSource),
 			Doc: doc{
 				ID:   "changeSource",
-				Text: "Change a served folder's number of copies, or what happens to files deleted from it",
+				Text: "Change the settings of a served folder",
 				More: "With `follow`, files that have been missing from the folder for 30 days go to the trash. " +
-					"If many files disappear at once (`asks_at`), malla waits until you confirm the deletion with `gone`: `true`.",
+					"If many files disappear at once (`asks_at`), malla waits until you confirm the deletion with `gone`: `true`. " +
+					"`allow_replace` lets all of the owner's rules with `replace` replace its files. It is refused if the node cannot write there.",
 				Takes: api.SourceChange{Copies: new(1)},
 				Gives: api.Source{},
 			},

@@ -40,6 +40,7 @@ func (c call) sourceOf(s *state.Source) api.Source {
 		Missing:       s.Missing,
 		Copies:        s.Copies,
 		Follow:        s.Follow,
+		AllowReplace:  s.AllowsReplace,
 		AsksAt:        api.WireTime(s.AsksAt),
 		Trashed:       s.Trashed,
 		TrashedAt:     api.WireTime(s.TrashedAt),
@@ -132,12 +133,29 @@ func (c call) changeSource() error {
 	if err != nil {
 		return err
 	}
-	done, err := c.Propose(state.ChangeSource{ID: found.ID, Copies: ask.Copies, Follow: ask.Follow, Gone: ask.Gone, Scan: ask.Scan})
+	change := state.ChangeSource{ID: found.ID, Copies: ask.Copies, Follow: ask.Follow, Gone: ask.Gone, Scan: ask.Scan}
+	if change.AllowsReplace, err = c.checkedAllowReplace(found, ask.AllowReplace); err != nil {
+		return err
+	}
+	done, err := c.Propose(change)
 	if err != nil {
 		return err
 	}
 	s, _ := c.View().Source(state.SourceID(done.ID))
 	return c.SendJSON(c.sourceOf(&s))
+}
+
+// checkedAllowReplace returns the value for [state.ChangeSource], or an error if the folder cannot have it.
+func (c call) checkedAllowReplace(s state.Source, allow *bool) (*bool, error) {
+	switch {
+	case allow == nil, !*allow && c.View().Level() < state.PreserveLevel:
+		return nil, nil
+	case !*allow, s.AllowsReplace:
+		return allow, nil
+	case c.CheckWritable == nil:
+		return nil, state.Errorf(state.Conflict, "this node cannot check whether the folder is writable")
+	}
+	return allow, c.CheckWritable(c.R().Context(), s)
 }
 
 const removeBatch = 500 // items per log entry

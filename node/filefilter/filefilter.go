@@ -66,6 +66,7 @@ var systemPatterns = []string{
 	"@eaDir", "#recycle", "#snapshot", "@Recycle", "@Recently-Snapshot", "$RECYCLE.BIN", "System Volume Information", "lost+found",
 	"Thumbs.db", "desktop.ini", "extrathumbs", "*.trickplay", "*.bts", ".DS_Store", "._*", ".thumbnails", ".Trash*", ".Spotlight-V100", ".fseventsd",
 	".TemporaryItems", ".AppleDouble", ".@__thumb", ".directory", ".stfolder", ".stversions", ".git", ".fuse_hidden*", ".nfs*",
+	".malla-*",
 }
 
 // partialPatterns are patterns for files that are still being written.

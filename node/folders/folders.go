@@ -1,6 +1,6 @@
 // Package folders scans and watches folders on this machine, and adds their files to a library
-// without copying them. The replicated state lists the folders to serve. Nothing in them is ever
-// written, renamed or deleted.
+// without copying them. The replicated state lists the folders to serve. Nothing in them is written,
+// renamed or deleted, unless a folder allows rules to replace its files.
 //
 // A scan lists names, sizes and times. Full scans run regularly, and subfolders that changed are
 // scanned soon after the change. New files are listed from their headers, and hashed later. A file that disappears
@@ -9,8 +9,8 @@
 //
 // # Concurrency
 //
-// Run is called once. It starts one goroutine per folder, which makes all decisions, one that
-// hashes files, and more that sample files and add them to the library.
+// Run is called once. It starts two goroutines per folder: one makes all decisions about its items, and one
+// replaces files. It also starts one that hashes files, and more that sample files and add them to the library.
 package folders
 
 import (
@@ -37,6 +37,8 @@ type Config struct {
 	Arrive     func(ctx context.Context, one state.Arrival) (state.Media, uint64, error) // adds a stored blob to the library
 	Store      Store
 	Uploads    blobs.Writer
+	Blobs      blobs.Opener                                             // has the results of rules
+	CatchUp    func(context.Context) error                              // returns once State has all committed changes
 	Stored     func(ctx context.Context, m blobs.Manifest) bool         // whether enough nodes have copies of a blob
 	Nowhere    func(ctx context.Context, all []blobs.Blob) []blobs.Blob // those that are certainly incomplete in the mesh
 	Dir        string                                                   // directory for the scan caches, which avoid reading files again
@@ -192,6 +194,9 @@ func (f *Folders) Run(ctx context.Context) error {
 			f.mu.Unlock()
 			source := *s
 			all.Go(func() { f.scanLoop(under, source, nudge).drain(ctx) })
+			all.Go(func() {
+				(&replacer{Folders: f, source: source.ID, log: f.cfg.Logger.With("folder", source.Dir)}).run(under)
+			})
 		}
 		for id, r := range running {
 			if !now[id] {

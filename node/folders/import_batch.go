@@ -37,7 +37,8 @@ type candidate struct {
 	known   *cacheEntry // nil if the file must be read
 	mayWait bool        // see [scan.mayWait]
 
-	recording string // path of the recording that this sidecar file follows: see [scan.splitSidecars]
+	recording string             // path of the recording that this sidecar file follows: see [scan.splitSidecars]
+	replaces  *state.Predecessor // see [scan.matchReplaced]
 
 	read chan struct{} // closed when known and the fields below are set
 	err  error
@@ -55,6 +56,7 @@ func (l *scan) importFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	todo = l.matchReplaced(todo)
 	first, later := l.splitSidecars(todo, unsettled)
 	for _, files := range [][]*candidate{first, later} {
 		if err := l.inBatches(files, func(some []*candidate) error { return l.importBatch(ctx, some) }); err != nil {

@@ -40,7 +40,7 @@ func (l *scan) importFile(ctx context.Context, c *candidate) error {
 	defer l.dropUpload(id)
 	one := state.Arrival{
 		Owner: l.source.Owner, Name: path.Base(f.In), Blob: k.blob, Path: to, Written: k.Written.UnixMilli(),
-		Beside: f.Beside, Source: l.source.ID, In: f.In,
+		Beside: f.Beside, Source: l.source.ID, In: f.In, Replaces: c.replaces,
 	}
 	if l.view.Level() >= state.DurableLevel {
 		one.Recording, one.Extends = l.recordingOf(f.In, k), l.extended(f, k)
@@ -48,10 +48,12 @@ func (l *scan) importFile(ctx context.Context, c *candidate) error {
 	if !f.Loose {
 		one.Album = "/" + one.Path
 	}
-	_, _, err = l.cfg.Arrive(ctx, one)
+	item, _, err := l.cfg.Arrive(ctx, one)
 	refused := (*state.Error)(nil)
 	switch {
-	case err == nil, errors.Is(err, state.ErrNotFound): // someone has already deleted it
+	case err == nil:
+		return l.followReplacement(ctx, c, item.ID)
+	case errors.Is(err, state.ErrNotFound): // someone has already deleted it
 	case errors.Is(err, blobs.ErrNotFound): // it has just changed
 		l.tryAfter(settleTime, f.In)
 	case !errors.As(err, &refused) || refused.Unsure || refused.Kind == state.NoLeader || refused.Kind == state.Busy:

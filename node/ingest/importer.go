@@ -108,6 +108,10 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 			return state.Media{}, 0, state.Errorf(state.Busy, "non-media files can only be added once all nodes are upgraded")
 		}
 	}
+	if replacesItem(l.cfg.State.View(), one, content) {
+		defer l.cfg.Probe.Forget(id)
+		return l.replaceItem(ctx, one, content)
+	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddMedia{
 		Source:    one.Source,
 		In:        one.In,

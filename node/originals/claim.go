@@ -22,6 +22,9 @@ const claimLifetime = 10 * time.Minute
 
 func (k Kept) claimFile() string { return filepath.Join(k.folder(), claimName) }
 
+// IsClaimed reports whether somebody is changing the replacement, or was interrupted in that.
+func (k Kept) IsClaimed() bool { return exists(k.claimFile()) }
+
 // claim returns [ErrBusy] if somebody else works on a replacement. Otherwise, call unlock.
 func (d disk) claim(k Kept) (unlock func(), err error) {
 	path := k.claimFile()

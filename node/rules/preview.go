@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"time"
 
 	"malla/cluster/state"
@@ -22,8 +23,15 @@ func PreviewOf(v *state.View, r state.ConversionRule, alive func(state.NodeID) b
 	room := r.MaxBytes
 	if r.ID != "" {
 		room -= v.RuleBytes(r.ID)
+		p.Waiting = whyResultsWait(v, r.ID, alive)
 	}
+	refusal := ""
 	for m := range v.MediaOf(r.Owner) {
+		if r.Replace && refusal == "" && m.Source != "" {
+			if has, _ := selection.Has(v, m, now); has {
+				refusal = refusalOfFolder(v, m)
+			}
+		}
 		if open, _ := isOpen(v, selection, m, now); !open {
 			continue
 		}
@@ -38,5 +46,6 @@ func PreviewOf(v *state.View, r state.ConversionRule, alive func(state.NodeID) b
 		p.Files, p.InputBytes = p.Files+1, p.InputBytes+m.Size()
 		p.Expected.Bytes, p.Expected.CPU = p.Expected.Bytes+one.Bytes, p.Expected.CPU+one.CPU
 	}
+	p.Waiting = cmp.Or(p.Waiting, refusal)
 	return p
 }

@@ -93,6 +93,9 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 	if f.State != state.HasVersion && isOutdated(v, &own.Rule, f, m) { // a version stays until its turn: see [stage.begin]
 		return release, true
 	}
+	if own.Rule.Replace && hasLeftAllowedFolder(v, f, m) {
+		return release, true
+	}
 	if has, _ := own.Has(v, m, now); has {
 		return release, false
 	}

@@ -25,10 +25,12 @@ type Config struct {
 	Proposer state.Proposer
 	Convert  func(context.Context, state.Media, state.Conversion) (state.Job, uint64, error)
 	Readable func(context.Context, *state.Media) bool
-	Slots    func() []int // of each node that converts
-	Alive    func(state.NodeID) bool
-	Now      func() time.Time
-	Logger   *slog.Logger
+	// Objection returns why a result in a format could not replace a served file, as a clause, or "".
+	Objection func(ctx context.Context, m *state.Media, format string) (string, error)
+	Slots     func() []int // of each node that converts
+	Alive     func(state.NodeID) bool
+	Now       func() time.Time
+	Logger    *slog.Logger
 }
 
 const (

@@ -163,6 +163,9 @@ func (s *stage) wants(v *state.View, r *rule, m *state.Media, now time.Time) boo
 		r.lookAgain(now, now)
 		return false
 	}
+	if open && r.Rule.Replace && (whyFolderWaits(v, m, s.Alive) != "" || slices.Contains(r.obstacles.congested, m.Source)) {
+		return false
+	}
 	open = open && !r.lacksRoom(&f, m, now)
 	if r.Rule.MaxBytes == 0 {
 		return open
@@ -264,8 +267,15 @@ func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.
 func (cfg Config) queue(ctx context.Context, r *state.ConversionRule, m state.Media) (objection string, err error) {
 	preset := cfg.State.View().UpgradedPreset(r) // during an upgrade, the planner comes as close to it as it can
 	options := preset.Options
+	inFolder := r.Replace && m.Source != ""
+	if inFolder {
+		preset.Format = servedFormat(preset, &m)
+	}
 	if r.Replace {
 		options, objection, err = replacingOptions(preset, &m)
+	}
+	if inFolder && objection == "" && err == nil {
+		objection, err = cfg.objectionOfFolder(ctx, &m, preset.Format)
 	}
 	if objection == "" && err == nil {
 		_, _, err = cfg.Convert(ctx, m, state.Conversion{Format: preset.Format, Options: options, Rule: r.ID})

@@ -22,6 +22,8 @@ type obstacles struct {
 	room    int64 // bytes
 	waiting int   // files that await room
 	offline []state.SourceID
+
+	congested []state.SourceID // see [congestedFolders]; only for a rule that replaces
 }
 
 // watchObstacles starts a pass for each rule that may go on. It returns the time until it must look again.
@@ -32,12 +34,17 @@ func (s *stage) watchObstacles(v *state.View) time.Duration {
 			offline[source.Owner] = append(offline[source.Owner], source.ID)
 		}
 	}
+	congested := congestedFolders(v)
 	for _, r := range s.order {
-		was, now := r.obstacles, obstacles{v.RoomOf(r.Rule.Owner), v.CountRuleFiles(r.Rule.ID, state.AwaitsRoom), offline[r.Rule.Owner]}
-		if now.waiting != was.waiting || now.waiting > 0 && now.room > was.room || !slices.Equal(now.offline, was.offline) {
+		was, now := r.obstacles, obstacles{v.RoomOf(r.Rule.Owner), v.CountRuleFiles(r.Rule.ID, state.AwaitsRoom), offline[r.Rule.Owner], nil}
+		if r.Rule.Replace {
+			now.congested = congested
+		}
+		foldersChanged := !slices.Equal(now.offline, was.offline) || !slices.Equal(now.congested, was.congested)
+		if now.waiting != was.waiting || (now.waiting > 0 && now.room > was.room) || foldersChanged {
 			r.refill()
 		}
-		if now.waiting > 0 || now.offline != nil {
+		if now.waiting > 0 || now.offline != nil || now.congested != nil {
 			wait = waitingPoll
 		}
 		r.obstacles = now
@@ -80,7 +87,10 @@ func whyWaiting(v *state.View, r *state.ConversionRule, m *state.Media, alive fu
 	if f, _ := v.RuleFile(m.ID, r.Target); f.State == state.AwaitsRoom {
 		return "Some results do not fit in your storage: delete files and empty the trash, or ask an administrator for more."
 	}
-	return whyUnreadable(v, m, alive)
+	if why := whyUnreadable(v, m, alive); why != "" || !r.Replace {
+		return why
+	}
+	return whyFolderWaits(v, m, alive)
 }
 
 // mayAwaitRoom reports whether a Full error for a rule's job is about bytes, and the state can record that.

@@ -42,7 +42,7 @@ export default {
   'rules.minSSIM': 'Minimum quality (SSIM)',
   'rules.minSSIM.hint': 'Leave it empty to judge videos as the eye does.',
   'rules.replace': 'Replace originals to save space',
-  'rules.replace.hint': 'An uploaded file is replaced only if the result keeps all tracks, is at least 20% smaller and looks the same. The original goes to the trash.',
+  'rules.replace.hint': 'A file is replaced only if the result keeps all tracks, is at least 20% smaller and looks the same. The original is kept for a week or more.',
   'rules.allowConvertOnly': 'Allow convert-only nodes',
   'rules.allowConvertOnly.hint': 'What they encode replaces your originals, so you must trust their owners.',
   'rules.preview.none': 'No file needs converting now.',

@@ -42,7 +42,7 @@ export default {
   'rules.minSSIM': 'Calidad mínima (SSIM)',
   'rules.minSSIM.hint': 'Déjalo vacío para valorar los vídeos como lo hace el ojo.',
   'rules.replace': 'Sustituir los originales para ahorrar espacio',
-  'rules.replace.hint': 'Un archivo subido solo se sustituye si el resultado conserva todas las pistas, es al menos un 20 % menor y se ve igual. El original va a la papelera.',
+  'rules.replace.hint': 'Un archivo solo se sustituye si el resultado conserva todas las pistas, es al menos un 20 % menor y se ve igual. El original se conserva al menos una semana.',
   'rules.allowConvertOnly': 'Permitir nodos de solo conversión',
   'rules.allowConvertOnly.hint': 'Lo que codifican sustituye a tus originales, así que debes confiar en sus propietarios.',
   'rules.preview.none': 'Ahora no hay archivos que convertir.',

@@ -18,6 +18,7 @@ import { showSkipped } from '../uploads/skipped.js';
  * @typedef {{id: string, node: string, dir: string, owner: string, as?: string, copies: number, follow: boolean,
  *   looked_at?: string, away_at?: string, problem?: string, files: number, missing: number, scanning?: boolean, read?: number,
  *   to_read?: number, unhashed?: number, hashing_paused?: boolean, asks_at?: string, trashed?: number, trashed_at?: string,
+ *   allow_replace?: boolean,
  *   skipped?: import('../uploads/skipped.js').Skipped[]}} Source
  */
 
@@ -57,6 +58,7 @@ function Row({ source, nodes, done }) {
       [away && t('sources.away', { when: dateTime(away) }),
         !away && looked && t('sources.looked', { files: tn('sources.files', files, { n: decimal(files) }), when: dateTime(looked) }),
         scan, hashing, !away && missing > 0 && tn('sources.missing', missing), copies > 0 && tn('sources.copied', copies),
+        source.allow_replace && t('sources.replacing'),
         trashed && trashedAt && tn('sources.trashed', trashed, { when: dateTime(trashedAt) }),
         problem && localised(problem)].filter(Boolean).join(' · ')),
     h('span', null, h(Button, { action: 'scan', class: 'compact', run: () => api.changeSource(source.id, { scan: true }).then(done) }, t('sources.scan'))),
@@ -83,10 +85,16 @@ const change = (source, nodes, done) => openSheet({
   name: source.dir,
   confirm: t('sources.changeConfirm'),
   async run(typed) {
-    await api.changeSource(source.id, kept(typed));
+    const allow = typed.get('allow_replace') !== null;
+    const changed = allow !== Boolean(source.allow_replace); // another administrator may have changed it since
+    await api.changeSource(source.id, { ...kept(typed), ...(changed && { allow_replace: allow }) });
     await done();
   },
-  children: h(Kept, { source, nodes }),
+  children: [
+    h(Kept, { key: 'kept', source, nodes }),
+    h(Checkbox, { key: 'replace', name: 'allow_replace', defaultChecked: source.allow_replace }, t('sources.allowReplace')),
+    h('p', { key: 'hint', class: 'muted small' }, t('sources.allowReplaceHint', { name: source.owner })),
+  ],
 });
 
 /** Opens the dialog that adds a folder. @param {() => unknown} [done] */
