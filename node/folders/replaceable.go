@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"syscall"
 
 	"malla/blobs/files"
 	"malla/cluster/state"
@@ -66,8 +67,11 @@ func (f *Folders) Objection(id state.MediaID, format string) (string, error) {
 	}
 	s, _ := view.Source(m.Source)
 	_, err := f.lookAt(&s, m, format)
-	if isOneOf(lasting, err) {
+	switch {
+	case isOneOf(lasting, err):
 		return err.Error(), nil
+	case errors.Is(err, errDiskFull): // the result waits, and its rule says why
+		return "", nil
 	}
 	return "", err
 }
@@ -147,7 +151,7 @@ func explained(err error) error {
 	switch {
 	case files.IsDiskFull(err):
 		return errDiskFull
-	case errors.Is(err, fs.ErrPermission):
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		return errReadOnly
 	case errors.Is(err, fs.ErrNotExist):
 		return errMissing

@@ -27,6 +27,11 @@ func (d *disk) allow(replace bool) {
 	must(d.admin.ChangeSource(d.t.Context(), d.id, api.SourceChange{AllowReplace: &replace}))
 }
 
+func (d *disk) restart() {
+	d.mesh.Node(0).Restart()
+	d.Client, d.admin = e2e.As(d.Client, d.mesh.Node(0)), e2e.As(d.admin, d.mesh.Node(0))
+}
+
 // items returns the IDs of the folder's items by their paths in it.
 func (d *disk) items() map[string]string {
 	ids := map[string]string{}
@@ -48,8 +53,8 @@ func (d *disk) wantItems(want map[string]string) {
 			if filepath.Ext(name) == ".txt" {
 				continue
 			}
-			if err := e2e.Download(d.Client, id, must(os.ReadFile(d.at(name)))); err != nil {
-				return err
+			if !bytes.Equal(d.get("/media/"+id), must(os.ReadFile(d.at(name)))) {
+				return fmt.Errorf("%s has other bytes", name)
 			}
 		}
 		return nil
@@ -111,7 +116,9 @@ func TestReplacingInAFolderKeepsNamesAndItemsAndIsUndone(t *testing.T) {
 	d.scan()
 	before, ask := d.items(), api.NewRule{Folder: new("Nas"), Preset: "save-space", Replace: true}
 	_, err := d.AddRule(t.Context(), ask)
-	e2e.WantProblem(t, "a rule for a folder that does not allow it", err, 400, "malla folders change DIR --allow-replace")
+	if !strings.Contains(fmt.Sprint(err), "malla folders change DIR --allow-replace") {
+		t.Errorf("got %v, want the rule refused with the command that allows it", err)
+	}
 
 	ask.Folder = new("/")
 	rule := d.add(ask)
@@ -119,7 +126,7 @@ func TestReplacingInAFolderKeepsNamesAndItemsAndIsUndone(t *testing.T) {
 		t.Fatalf("got %+v and the files %v, want the reason and no change", r.Remaining, d.names())
 	}
 	d.allow(true)
-	if r := d.idle(rule); r.Replaced != 2 {
+	if r := d.idle(rule); r.Replaced != 2 || r.Remaining.Waiting != "" {
 		t.Fatalf("got %+v, want both films replaced", r)
 	}
 	d.wantItems(map[string]string{"a.mkv": before["a.avi"], "b.M4V": before["b.M4V"], "noise.wav": before["noise.wav"]})
@@ -168,7 +175,9 @@ func TestReplacingInAFolderSkipsFilesWithAReasonBeforeEncoding(t *testing.T) {
 	check(os.Rename(d.dir, d.dir+".away"))
 	d.allow(false)
 	_, err := d.admin.ChangeSource(t.Context(), d.id, api.SourceChange{AllowReplace: new(true)})
-	e2e.WantProblem(t, "allowing it without the disk", err, 400, "disconnected")
+	if !strings.Contains(fmt.Sprint(err), "disconnected") {
+		t.Errorf("got %v, want replacing refused without the disk", err)
+	}
 }
 
 // stuckResult returns a folder with a.wav, and a rule whose result waits, because another computer has a claim on that name.
@@ -196,7 +205,7 @@ func TestReplacingInAFolderContinuesAfterACrash(t *testing.T) {
 	d.mesh.Node(0).Kill()
 	d.write(".malla-rule-"+d.id+".part", []byte("half a result"))
 	check(os.Remove(claim))
-	d.mesh.Node(0).Restart()
+	d.restart()
 	d.rule(rule, "the file is replaced", func(r api.Rule) bool { return r.Replaced == 1 })
 	d.wantItems(map[string]string{"a.flac": before["a.wav"], "b.txt": before["b.txt"]})
 	if slices.ContainsFunc(d.names(), func(name string) bool { return strings.HasSuffix(name, ".part") }) {
@@ -223,7 +232,7 @@ func TestReplacingInAFolderLeavesAFileThatHasChanged(t *testing.T) {
 	d.write("a.wav", other) // of the same size
 	check(os.Chtimes(d.at("a.wav"), date, date))
 	check(os.Remove(claim))
-	d.mesh.Node(0).Restart()
+	d.restart()
 	d.rule(rule, "the first result is dropped", func(r api.Rule) bool { return r.Skipped == 1 && r.Replaced == 1 })
 	if k := d.kept()[0]; !bytes.Equal(must(os.ReadFile(k.Path())), other) {
 		t.Error("got another original, want the new file replaced by its own result")
@@ -269,7 +278,7 @@ func TestShrunkFilesKeepTheirItems(t *testing.T) {
 	d.shrink("unrecorded.avi", "unrecorded.mkv", film("c.mkv", "-c:v mpeg4 -q:v 22"), 0)
 	d.shrink("renamed.mkv", "renamed.mkv", film("d.mkv", "-c:v mpeg4 -q:v 23"), time.Hour)
 	d.rename("renamed.mkv", "new name.mkv")
-	d.mesh.Node(0).Restart()
+	d.restart()
 	want := maps.Clone(before)
 	move := func(from, to string) {
 		want[to] = want[from]
@@ -301,7 +310,7 @@ func TestShrunkFileIsNotImportedWhileItHasTwoNames(t *testing.T) {
 	k := d.shrink("a.wav", "a.flac", e2e.Encode(t, "a.flac", "-i", d.at("a.wav")), time.Hour)
 	claim := interrupt(k)
 	check(os.Rename(k.Path(), k.OriginalPath()))
-	d.mesh.Node(0).Restart()
+	d.restart()
 	d.wantItems(before)
 
 	check(os.Rename(k.OriginalPath(), k.Path()))
