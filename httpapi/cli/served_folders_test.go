@@ -162,6 +162,32 @@ func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 	})
 }
 
+func TestFolderAllowsReplacingOnRequest(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		f := newServed(t)
+		dir := f.add("a.wav", 220, 0)
+		for _, step := range []struct{ args, want string }{
+			{"folders change DIR --allow-replace", "rules may replace files"},
+			{"folders", "rules may replace files"},
+			{"folders change DIR --no-allow-replace", "no files are replaced"},
+			{"audit", "allow_replace=true"},
+		} {
+			args := strings.Fields(step.args)
+			if len(args) > 2 {
+				args[2] = dir
+			}
+			if out := f.shell.ok(args...); !strings.Contains(out, step.want) {
+				t.Errorf("%s: got %q, want %q in it", step.args, out, step.want)
+			}
+		}
+		if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
+			t.Errorf("got %v, %v, want only the song", entries, err)
+		}
+	})
+}
+
 func TestFoldersAreScannedOnRequest(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()

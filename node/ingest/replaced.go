@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"malla/cluster/state"
+	"malla/node/probe"
 )
 
 // replacesItem reports whether a served file takes over the item of its predecessor.
@@ -22,8 +23,12 @@ func replacesItem(view *state.View, one state.Arrival, content state.Content) bo
 func isOtherEncoding(a, b state.Content) bool {
 	sameCodec := func(x, y state.Stream) bool { return x.Codec == y.Codec }
 	sameCodecs := slices.EqualFunc(slices.Collect(a.Streams.All()), slices.Collect(b.Streams.All()), sameCodec)
-	savesAFifth := 5*min(a.Blob.Size, b.Blob.Size) <= 4*max(a.Blob.Size, b.Blob.Size)
-	return state.SameLength(a.Duration, b.Duration) && (a.Container != b.Container || !sameCodecs || savesAFifth)
+	return state.SameLength(a.Duration, b.Duration) && (a.Container != b.Container || !sameCodecs || isShrunk(a) != isShrunk(b))
+}
+
+func isShrunk(c state.Content) bool {
+	film, _ := probe.InfoOf(c).Video()
+	return film.Shrunk
 }
 
 // replaceItem gives the predecessor of a served file that file's content.

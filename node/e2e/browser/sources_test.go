@@ -48,8 +48,10 @@ func TestServedFolderInABrowser(t *testing.T) {
 	if err != nil || len(all) != 1 || all[0].Copies != 1 || all[0].Follow {
 		t.Fatalf("the folder is %+v, %v, want length 1 and all[0].Copies 1 and all[0].Follow false", all, err)
 	}
-	if _, err := root.ChangeSource(t.Context(), all[0].ID, httpapi.SourceChange{Copies: new(0)}); err != nil {
-		t.Fatal(err)
+	do(t, page, "allow replacing", click(chromedp.CSS(row+`[data-action="change"]`)), click(`#sheet label:has([name="allow_replace"])`),
+		click(confirm), hidden("#sheet"))
+	if changed, err := root.ChangeSource(t.Context(), all[0].ID, httpapi.SourceChange{Copies: new(0)}); err != nil || !changed.AllowReplace {
+		t.Fatalf("got %+v, %v, want replacing allowed", changed, err)
 	}
 	do(t, page, "see its song", to("everything"), present(`#library [data-name="1.wav"]:not(.absent)`))
 	if err := errors.Join(os.Rename(dir, dir+" away"), os.Mkdir(dir, 0o700)); err != nil {
