@@ -16,6 +16,7 @@ import (
 	"malla/node"
 	"malla/node/e2e"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 	"malla/node/originals"
 )
 
@@ -160,7 +161,8 @@ func TestReplacingInAFolderSkipsFilesWithAReasonBeforeEncoding(t *testing.T) {
 	d.allow(true)
 
 	want := map[string]string{
-		"seeded.wav": "hard links", "taken.wav": "has the name", "VIDEO_TS/disc.wav": "part of a disc", "Linked/far.wav": "through a link", "link.wav": "is a link",
+		"seeded.wav": "hard links", "taken.wav": "has the name", "VIDEO_TS/disc.wav": "part of a disc",
+		"Linked/far.wav": "through a link", "link.wav": "is a link",
 	}
 	r := d.idle(d.add(flacRule))
 	for _, p := range r.Problems {
@@ -198,11 +200,15 @@ func stuckResult(t *testing.T) (d *disk, rule, claim string) {
 	return d, rule, claim
 }
 
-func TestReplacingInAFolderContinuesAfterACrash(t *testing.T) {
+func TestReplacingInAFolderContinuesAfterALostDiskAndACrash(t *testing.T) {
 	t.Parallel()
 	d, rule, claim := stuckResult(t)
 	before := d.items()
+	check(os.Rename(d.dir, d.dir+".away"))
+	d.scan()
+	d.rule(rule, "it waits for the disk", func(r api.Rule) bool { return strings.Contains(r.Remaining.Waiting, "disconnected") })
 	d.mesh.Node(0).Kill()
+	check(os.Rename(d.dir+".away", d.dir))
 	d.write(".malla-rule-"+d.id+".part", []byte("half a result"))
 	check(os.Remove(claim))
 	d.restart()
@@ -214,6 +220,7 @@ func TestReplacingInAFolderContinuesAfterACrash(t *testing.T) {
 }
 
 func TestReplacingInAFolderStopsWhenTurnedOff(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	d, rule, claim := stuckResult(t)
 	d.allow(false)
