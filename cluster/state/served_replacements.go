@@ -151,6 +151,9 @@ func (c ReplaceServedFile) apply(t *tx) (string, error) {
 		t.displace(other, c.At)
 	}
 	t.trashOld(&old, AddMedia{ID: c.TrashID, At: c.At, durable: true})
+	if _, trashed := t.view().Trashed(c.TrashID); trashed { // no rule replaces it if it is restored
+		t.putRuleFile(RuleFile{Media: c.TrashID, Target: finalTarget, Owner: old.Owner, State: Final, Input: old.Content.Blob.Ref, At: c.At})
+	}
 	t.forgetFiles(old.ID) // other folders import what they have now
 	t.dropFile(c.Source, c.In)
 	t.markFound(c.Content.Blob.Ref)

@@ -102,6 +102,8 @@ func TestServedFileReplacedPutsItsCopiesInTheTrashAndTakesAMissingName(t *testin
 	if v.PathOf(v.Item("m1")) != "Films/a.mkv" || !v.Item("m2").Displaced {
 		t.Errorf("got %+v and %+v, want the second moved aside", v.Item("m1"), v.Item("m2"))
 	}
+	st.ok(RestoreMedia{ID: "old", Owner: "u1"})
+	st.refused(ruleJob("j1", "old"), Conflict)
 }
 
 func TestUnwrittenResultWaitsUntilItsNodeGivesUpOrItsRuleStops(t *testing.T) {
