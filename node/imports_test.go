@@ -38,7 +38,7 @@ var mayImport = map[string][]string{
 	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                                      // the first of the ways to it
 	"node/ingest":           {"node/input", "node/probe", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
-	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline",
+	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline", "node/originals",
 		"node/convert/note", "node/convert/replace", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
 	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
 	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
@@ -310,7 +310,8 @@ var makeTestMedia = []string{"node/ffmpeg/ffmpegtest", "node/intros/introstest"}
 func refuse(from, target string) string {
 	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" &&
 		from != "httpapi/cli/shrink" && from != "node/demo" && !slices.Contains(makeTestMedia, from) && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
-		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, cluster/raftlog one of its own to read a log that may be damaged, and commands the programs that their user names"
+		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, " +
+			"cluster/raftlog one of its own to read a log that may be damaged, and commands the programs that their user names"
 	}
 	if only, listed := onlyIn[target]; listed {
 		if !slices.Contains(only, from) {

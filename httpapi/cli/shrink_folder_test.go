@@ -160,7 +160,8 @@ func TestShrinkRemovesOnlyTheNamedTracks(t *testing.T) {
 		r.film("films/French.mkv", wasteful+" -metadata:s:a language=fre")
 		log, args := r.at("log"), removingTracks
 		if runtime.GOOS != "windows" {
-			args = append(args[:len(args):len(args)], "--after", ffmpegtest.Script(t, "hook", "#!/bin/sh\n"+`echo "$MALLA_EVENT $# $MALLA_FILE $MALLA_ORIGINAL." >>`+log))
+			hook := ffmpegtest.Script(t, "hook", "#!/bin/sh\n"+`echo "$MALLA_EVENT $# $MALLA_FILE $MALLA_ORIGINAL." >>`+log)
+			args = append([]string{"--after", hook}, args...)
 		}
 		lines, total := r.shrinks(exit.Done, append(args, "--keep", "0")...)
 		wantResults(t, lines, map[string]string{"Film.mkv": "shrunk", "French.mkv": "nothing_to_remove"})

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"syscall"
 
@@ -38,9 +37,6 @@ var lasting = []error{
 func isOneOf(all []error, err error) bool {
 	return slices.ContainsFunc(all, func(one error) bool { return errors.Is(err, one) })
 }
-
-// inDisc matches the files of DVDs, Blu-ray discs, Video CDs and the cards of camcorders.
-var inDisc = regexp.MustCompile(`(?i)/(video_ts|audio_ts|hvdvd_ts|bdmv|bdav|avchd|mpegav)/|/vts_\d\d_\d\.vob$|/video_ts\.vob$`)
 
 // CheckWritable returns why this node cannot replace files in a folder that it serves, or nil. It makes and removes a hidden file.
 func (f *Folders) CheckWritable(id state.SourceID) error {
@@ -113,7 +109,7 @@ func (f *Folders) lookAt(s *state.Source, m *state.Media, format string) (origin
 		return originals.Source{}, err
 	}
 	at := filepath.Join(dir, path.Base(m.In))
-	if inDisc.MatchString(filepath.ToSlash(at)) {
+	if originals.IsOnDisc(at) {
 		return originals.Source{}, errOnDisc
 	}
 

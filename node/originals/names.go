@@ -2,7 +2,7 @@ package originals
 
 import (
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 )
 
@@ -18,11 +18,8 @@ func FilmName(name string) (newName, format string) {
 	return strings.TrimSuffix(name, ext) + ".mkv", "mkv"
 }
 
-// discFolders have the streams of a disc or a camera's card, which their menus and playlists need as they are.
-var discFolders = []string{"video_ts", "bdmv", "hvdvd_ts", "mpegav", "avchd", "xdroot", "m4root"}
+// onDisc matches the files of DVDs, Blu-ray discs, Video CDs and the cards of cameras.
+var onDisc = regexp.MustCompile(`(?i)/(video_ts|hvdvd_ts|bdmv|bdav|mpegav|xdroot|m4root)/|/vts_\d\d_\d\.vob$|/video_ts\.vob$`)
 
-// IsOnDisc reports whether a film is part of a copied disc or card.
-func IsOnDisc(path string) bool {
-	folders := strings.Split(strings.ToLower(filepath.ToSlash(filepath.Dir(path))), "/")
-	return slices.ContainsFunc(folders[max(0, len(folders)-3):], func(name string) bool { return slices.Contains(discFolders, name) })
-}
+// IsOnDisc reports whether a film is part of a copied disc or card, whose menus and playlists need it as it is.
+func IsOnDisc(path string) bool { return onDisc.MatchString(filepath.ToSlash(path)) }

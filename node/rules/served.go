@@ -3,11 +3,10 @@ package rules
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
-	"strings"
 
 	"malla/cluster/state"
+	"malla/node/originals"
 )
 
 // A rule replaces a served file only if its folder allows that. The result then waits in the mesh until the folder's node has
@@ -21,13 +20,8 @@ func servedFormat(preset state.Preset, m *state.Media) string {
 	if m.Content.Kind != "video" {
 		return preset.Format
 	}
-	switch strings.ToLower(path.Ext(m.In)) {
-	case ".mp4", ".m4v":
-		return "mp4"
-	case ".mov":
-		return "mov"
-	}
-	return "mkv"
+	_, format := originals.FilmName(m.In)
+	return format
 }
 
 // objectionOfFolder asks the node of a served file whether a result could take its place, so that none is made for nothing.

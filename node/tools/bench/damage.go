@@ -104,7 +104,8 @@ const sparseFilms, sparseFilmSize = 10_000, 1 << 30
 func writeSparseFilms(dir string, made func(path string) error) error {
 	for i := range sparseFilms {
 		path := filepath.Join(dir, fmt.Sprint("Film ", i), fmt.Sprint("Film ", i, ".mkv"))
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o644), os.Truncate(path, sparseFilmSize), made(path)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o644), os.Truncate(path, sparseFilmSize), made(path))
+		if err != nil {
 			return err
 		}
 	}

@@ -136,14 +136,16 @@ func (s settings) shrinkAlone(ctx context.Context, out *report) error {
 		if all += loop[f.name]; got.Status == "shrunk" {
 			replaced += loop[f.name]
 		}
-		rows = append(rows, []string{f.name, megabytes(got.Size), megabytes(dry.films[f.name].ExpectedSize), megabytes(got.NewSize), seconds(loop[f.name]), got.ReasonText})
+		rows = append(rows, []string{f.name, megabytes(got.Size), megabytes(dry.films[f.name].ExpectedSize), megabytes(got.NewSize),
+			seconds(loop[f.name]), got.ReasonText})
 	}
 	saving := float64(dry.total.Saved) / float64(real.total.Saved)
 	out.title("malla shrink on one machine: real footage at 576p, single runs. The dry run took %s", seconds(dry.seconds))
 	out.table(rows)
 	out.table([][]string{
 		{"", "baseline", "result", "ratio", "limit", "verdict"},
-		{"time, against a loop of ffmpeg", seconds(all), seconds(real.seconds), ratio(real.seconds / all), ratio(mostTime), out.atMost(real.seconds/all, mostTime)},
+		{"time, against a loop of ffmpeg", seconds(all), seconds(real.seconds), ratio(real.seconds / all), ratio(mostTime),
+			out.atMost(real.seconds/all, mostTime)},
 		{"  if the loop knew which films to skip", seconds(replaced), seconds(real.seconds), ratio(real.seconds / replaced), "", ""},
 		{"expected saving, against the real one", megabytes(real.total.Saved), megabytes(dry.total.Saved), ratio(saving), "0.85 to 1.15",
 			out.atMost(math.Abs(saving-1), mostError)},
