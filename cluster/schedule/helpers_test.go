@@ -73,6 +73,10 @@ func TestHelperConvertsForAReplacingRuleOnlyWithPermission(t *testing.T) {
 		if MayLend(job, &state.Task{Kind: state.Segment}, m.s.View()) != allowed || MayLend(job, &state.Task{Kind: state.Convert}, m.s.View()) != allowed {
 			t.Errorf("allowed: %v, but the opposite is planned", allowed)
 		}
+		job = &state.Job{Replaces: true, Replacement: &state.Replacement{AllowsHelpers: allowed}}
+		if MayLend(job, &state.Task{Kind: state.Segment}, m.s.View()) != allowed {
+			t.Errorf("allowed for a temporary job: %v, but the opposite is planned", allowed)
+		}
 	}
 }
 

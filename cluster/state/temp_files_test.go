@@ -134,3 +134,17 @@ func TestTempDataIsNotInABackup(t *testing.T) {
 		}
 	}
 }
+
+func TestTempJobThatReplacesEndsWithAnObjectionAndNoOutput(t *testing.T) {
+	const why = OriginalKept + "it would grow."
+	st := withTempFile(t)
+	job, ofLibrary := tempJob("j"), convert("k")
+	job.Replacement, ofLibrary.Replacement = &Replacement{MaxPercent: 80}, &Replacement{}
+	st.refused(ofLibrary, Invalid)
+	st.ok(job)
+	st.ok(AssignTasks{Assignments: []Assignment{{"j-t", "n1"}}, At: now})
+	st.ok(KeepOriginal{Task: "j-t", Attempt: 1, Objection: why, At: now})
+	if j, _ := st.s.View().Job("j"); j.State != Done || j.Output != "" || j.Objection() != why || job.level() != PreserveLevel {
+		t.Errorf("got %+v, want a completed job with the objection", j)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"os"
@@ -173,6 +174,19 @@ func TestShrinkRemovesOnlyTheNamedTracks(t *testing.T) {
 		}
 		if told, _ := os.ReadFile(log); runtime.GOOS != "windows" && string(told) != "shrunk 0 "+r.at("films/Film.mkv")+" .\n" {
 			t.Errorf("the program was told %q", told)
+		}
+	})
+}
+
+func TestShrinkQueuesTheLargestSavingFirst(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		for i, name := range []string{"B.mkv", "C.mkv", "A.mkv"} {
+			r.film("films/"+name, fmt.Sprintf("-vf loop=%d:10 %s", 4-2*i, wasteful))
+		}
+		r.shrinks(exit.Done, "--preset", "ultrafast")
+		if newestFirst := regexp.MustCompile(`(?s)A\.mkv.*C\.mkv.*B\.mkv`); !newestFirst.MatchString(r.ok("jobs", "--json")) {
+			t.Errorf("got the jobs %s, want B, C and A in that order", r.ok("jobs"))
 		}
 	})
 }

@@ -116,6 +116,8 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 	split := d.plan.Splitter(rate, slots).Split
 	if d.arriving {
 		split = d.plan.Splitter(rate, slots).SplitArriving
+	} else if d.replacement != nil {
+		split = d.plan.Splitter(rate, slots).SplitInBatch
 	}
 	cuts, err := split(x)
 	if err != nil {

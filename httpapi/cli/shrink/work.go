@@ -77,27 +77,27 @@ func (s *Shrinker) shrinkAll(ctx context.Context, films []*film) error {
 
 // start starts a film when the mesh has room for it, or reports why it stays. It returns false if it must wait for free space.
 func (b *batch) start(ctx context.Context, f *film) bool {
-	leave, err := b.replacer.Enter(ctx, f.size)
-	if err != nil || ctx.Err() != nil {
+	turn, err := b.replacer.Enter(ctx, f.size)
+	if err != nil {
 		return true
 	}
 	f.reason = reason{}
 	need, err := b.admit(f)
 	if f.reason.Code == noSpace {
-		leave()
+		turn.Leave()
 		return false
 	}
 	if err != nil {
-		leave()
+		turn.Leave()
 		b.end(ctx, f, err)
 		return true
 	}
 
 	b.promised.Add(need)
 	b.running.Go(func() {
-		defer leave()
+		defer turn.Leave()
 		defer b.promised.Add(-need)
-		b.shrink(ctx, f)
+		b.shrink(ctx, f, turn)
 	})
 	return true
 }
@@ -178,7 +178,7 @@ func freeSpace(path string) (bytes int64, known bool) {
 	return max(0, int64(free)-min(reserve, int64(total)/100)), err == nil && total > 0
 }
 
-func (b *batch) shrink(ctx context.Context, f *film) {
+func (b *batch) shrink(ctx context.Context, f *film, turn transcode.Turn) {
 	if wait := quietTime - time.Since(f.source.Info.ModTime()); wait > 0 {
 		retry.Sleep(ctx, min(wait, quietTime))
 	}
@@ -186,7 +186,7 @@ func (b *batch) shrink(ctx context.Context, f *film) {
 	var kept originals.Kept
 	var job api.Job
 	if err == nil {
-		job, err = b.replacer.Replace(ctx, transcode.Film{Path: f.path, NewPath: f.newPath, Size: f.size, Format: f.format,
+		job, err = turn.Replace(ctx, transcode.Film{Path: f.path, NewPath: f.newPath, Size: f.size, Format: f.format,
 			Commit: func(result string) (err error) {
 				kept, err = originals.Replace(originals.Replacement{Source: f.source, Result: result, Name: filepath.Base(f.newPath), Keep: b.opts.Keep})
 				return err

@@ -127,6 +127,9 @@ func (f *conversion) attempt(ctx context.Context) (job api.Job, err error) {
 	if err != nil {
 		return job, err
 	}
+	if f.film != nil {
+		f.film.queued()
+	}
 	f.dropEarly(ctx, queued.JobID)
 	f.announceLosses(ctx, queued.JobID, f.input.ID)
 	for f.rejoins = mostRejoins; ; f.rejoins-- {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
@@ -15,8 +16,19 @@ import (
 )
 
 // A Replacer makes results that are proved able to replace their sources. Its caller chooses the files, replaces them, and
-// reports on them. It is safe for concurrent use.
-type Replacer struct{ t *Transcoder }
+// reports on them. Films may be in progress at the same time.
+type Replacer struct {
+	t    *Transcoder
+	last chan struct{} // closed when all films that have entered are queued in the mesh, or have left
+}
+
+// A Turn is the place of a film in the order of the work.
+type Turn struct {
+	r      *Replacer
+	before <-chan struct{}
+	pass   func() // lets the next film begin; may be called again
+	leave  func()
+}
 
 // A Film is a source for a [Replacer].
 type Film struct {
@@ -26,6 +38,8 @@ type Film struct {
 
 	// Commit gets the complete result, under a hidden name beside the source. What it leaves there is removed.
 	Commit func(result string) error
+
+	queued func()
 }
 
 // An Objection says why the mesh has made no result that could replace a film, as a clause for users.
@@ -50,18 +64,36 @@ func NewReplacer(ctx context.Context, mesh Mesh, opts Options, display *screen.D
 	}
 	t.sizeWindow(ctx)
 	display.Update(func(b *screen.Board) { b.Transfers = t.inPlace == nil })
-	return &Replacer{t}, nil
+	r := &Replacer{t, make(chan struct{})}
+	close(r.last)
+	return r, nil
 }
 
-// Enter waits until the mesh has room for another film of that size. Call leave when it has ended.
-func (r *Replacer) Enter(ctx context.Context, size int64) (leave func(), err error) {
-	return r.t.window.enter(ctx, size)
+// Enter waits until the mesh has room for another film of that size. The mesh gets the films in the order of these calls, which
+// must not overlap. Call [Turn.Leave] when the film has ended.
+func (r *Replacer) Enter(ctx context.Context, size int64) (Turn, error) {
+	leave, err := r.t.window.enter(ctx, size)
+	if err != nil {
+		return Turn{}, err
+	}
+	before, own := r.last, make(chan struct{})
+	r.last = own
+	return Turn{r, before, sync.OnceFunc(func() { close(own) }), leave}, nil
+}
+
+// Leave makes room for the next film. It waits until those before are queued.
+func (t Turn) Leave() {
+	<-t.before
+	t.pass()
+	t.leave()
 }
 
 // Replace converts a film, and calls its Commit. The error may be an [Objection], or wrap that of Commit or [ErrSourceChanged].
-func (r *Replacer) Replace(ctx context.Context, film Film) (api.Job, error) {
-	f := &conversion{Transcoder: r.t, filePair: filePair{from: film.Path, to: film.NewPath, size: film.Size}, film: &film}
-	known, err := r.t.findInputs(ctx, []*conversion{f})
+func (t Turn) Replace(ctx context.Context, film Film) (api.Job, error) {
+	<-t.before // it ends with ctx too
+	film.queued = t.pass
+	f := &conversion{Transcoder: t.r.t, filePair: filePair{from: film.Path, to: film.NewPath, size: film.Size}, film: &film}
+	known, err := f.findInputs(ctx, []*conversion{f})
 	if err != nil {
 		return api.Job{}, err
 	}

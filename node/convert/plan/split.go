@@ -34,6 +34,7 @@ const (
 	segmentLimit      = 500  // for any number of slots: all go into one log entry
 	maxSegments       = 340  // of full size; beyond that, segments grow
 	MinSegmentFrames  = 8    // minimum frames per segment
+	batchFrames       = 100  // likewise for [Splitter.SplitInBatch], if each slot gets a segment
 	maxSegmentShare   = 0.65 // cutting gains nothing if one segment exceeds this share
 	firstShare        = 0.01 // of an arriving film, for each of its first segments
 	defaultSlots      = 8    // assumed if the number is unknown
@@ -49,6 +50,13 @@ const (
 // machine soon has one.
 func (s Splitter) SplitArriving(x media.Index) (Cuts, error) {
 	s.arriving = true
+	return s.Split(x)
+}
+
+// SplitInBatch is like [Splitter.Split] for a film whose segments are proved, and after which others wait. Short last segments
+// would save no time then, and each costs a keyframe and the decoding of its neighbour's first frames.
+func (s Splitter) SplitInBatch(x media.Index) (Cuts, error) {
+	s.inBatch = true
 	return s.Split(x)
 }
 
@@ -118,6 +126,9 @@ func (s Splitter) segments() []media.Segment {
 	var out []media.Segment
 	for from := first; from < all; {
 		wish := s.targetCost(each*float64(all-from)) / each
+		if s.inBatch {
+			wish = max(wish, min(batchFrames, float64(all-first)/float64(max(2, s.allSlots()))))
+		}
 		if v := s.plan.Video; v.PerScene {
 			wish = max(wish, sceneSegmentSeconds*v.rate()/v.framesPerInput())
 		}

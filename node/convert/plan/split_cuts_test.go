@@ -136,3 +136,12 @@ func TestSplitOfAnArrivingFilmBeginsWithShortSegments(t *testing.T) {
 		t.Errorf("got six segments up to frame %d of %d, and %d otherwise, want them to arrive much sooner", sixth, len(x.Pictures), before)
 	}
 }
+
+func TestSplitInABatchHasNoShortSegments(t *testing.T) {
+	info, x := plantest.Feature720(30)
+	got, err := New(spectest.To("mp4", spec.Options{Copy: spec.CopyNever}), info).Splitter(rateForCost(x, 60), []int{1, 1, 1}).SplitInBatch(x)
+	isShort := func(s media.Segment) bool { return s.To-s.From < batchFrames/2 }
+	if err != nil || len(got.Segments) < 3 || slices.ContainsFunc(got.Segments, isShort) {
+		t.Errorf("got %+v and %v, want a segment for each slot, and none of a few frames", got.Segments, err)
+	}
+}

@@ -30,6 +30,7 @@ type Splitter struct {
 	slots []int // tasks that each machine runs at once; none: unknown
 
 	arriving bool // see [Splitter.SplitArriving]
+	inBatch  bool // see [Splitter.SplitInBatch]
 
 	intervalCost float64 // CPU seconds from one keyframe of the output to the next
 	fewestFrames int     // of a segment, to stay within segmentLimit
