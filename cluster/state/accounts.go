@@ -331,7 +331,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	}
 	for _, old := range collect(sources.Each(t.records, "owner", key(string(c.From)))) {
 		s := *old
-		s.Owner = c.To
+		s.Owner, s.AllowsReplace = c.To, false // that was for the rules of its owner
 		sources.put(t, &s)
 	}
 	for range folders.Each(t.records, "name", placesOf(c.From)) {

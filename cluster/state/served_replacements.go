@@ -124,7 +124,7 @@ func (v *View) ItemOfVersion(source SourceID, old ServedVersion) (Media, bool) {
 }
 
 // ReplaceServedFile gives an item the file that has taken the place of its own: a smaller encoding of it, or its original again.
-// The item keeps its ID, and no rule replaces it afterwards. It fails with Stale if the item has changed.
+// The item keeps its ID, and usually no rule replaces it afterwards. It fails with Stale if the item has changed.
 type ReplaceServedFile struct {
 	Source    SourceID      `json:"source"`
 	Old       ServedVersion `json:"old"`
@@ -132,7 +132,8 @@ type ReplaceServedFile struct {
 	Content   Content       `json:"content"`
 	Recording uint64        `json:"recording,omitempty"`
 	Written   int64         `json:"written,omitempty"`
-	TrashID   MediaID       `json:"trash_id"` // for the old content, if the mesh has copies of it
+	SameVideo bool          `json:"same_video,omitempty"` // only other tracks differ, so a rule may still replace it
+	TrashID   MediaID       `json:"trash_id"`             // for the old content, if the mesh has copies of it
 	At        time.Time     `json:"at"`
 }
 
@@ -157,6 +158,7 @@ func (c ReplaceServedFile) apply(t *tx) (string, error) {
 	t.forgetFiles(old.ID) // other folders import what they have now
 	t.dropFile(c.Source, c.In)
 	t.markFound(c.Content.Blob.Ref)
+	_, wasFinal := t.view().Final(&old)
 	by := t.countReplacement(&old, c.Content.Blob.Size)
 
 	moved := old
@@ -171,7 +173,9 @@ func (c ReplaceServedFile) apply(t *tx) (string, error) {
 	t.takeSharesBack(m)
 	t.records.blobsChanged = t.index
 
-	if final, _ := t.view().Final(m); m.Size() < old.Size() {
+	if final, _ := t.view().Final(m); c.SameVideo && !wasFinal && by == "" {
+		ruleFiles.drop(t, &final)
+	} else if m.Size() < old.Size() {
 		final.Replaced, final.ReplacedBy = new(old.Content.Blob), by
 		t.putRuleFile(final)
 	}

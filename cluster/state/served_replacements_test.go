@@ -54,6 +54,12 @@ func TestServedFileIsReplacedOnlyIfItsFolderAllowsIt(t *testing.T) {
 	if s, _ := st.s.View().Source("s1"); s.AllowsReplace {
 		t.Error("another node may replace files, want that allowed again")
 	}
+	st.ok(ChangeSource{ID: "s1", AllowsReplace: new(true)})
+	for st.ok(GiveLibrary{From: "u1", To: "u2", Limit: 10}) != "" {
+	}
+	if s, _ := st.s.View().Source("s1"); s.AllowsReplace || s.Owner != "u2" {
+		t.Errorf("got %+v, want that allowed again for the rules of another owner", s)
+	}
 	agreedAt(t, FilmLevel).refused(ChangeSource{ID: "s1", AllowsReplace: new(true)}, Busy)
 }
 
@@ -88,6 +94,15 @@ func TestServedFileKeepsItsItemWhenReplacedAndRestored(t *testing.T) {
 	st.refused(song, Invalid)
 	st.ok(AddMedia{ID: "m2", Owner: "u1", Name: "a.avi", Place: "Films/a.avi", Content: videoOf(100, ruledVideo), At: now})
 	st.refused(st.replacing("a.mkv", 50), Stale) // it is an upload too
+}
+
+func TestServedFileThatHasLostATrackIsStillForRules(t *testing.T) {
+	st := servedAndRuled(t)
+	st.ok(ChangeSource{ID: "s1", AllowsReplace: new(true)})
+	replace := st.replacing("a.mkv", 90)
+	replace.SameVideo = true
+	st.ok(replace)
+	st.ok(ruleJob("j1", "m1"))
 }
 
 func TestServedFileReplacedPutsItsCopiesInTheTrashAndTakesAMissingName(t *testing.T) {

@@ -145,6 +145,10 @@ func (c ShrinkFolderCmd) options(env *Env) (opts shrink.Options, err error) {
 	if opts.Request.Options, err = conversionOptions(c.Flags, nil); err != nil {
 		return opts, err
 	}
+	narrows := !opts.If.IsZero() || opts.Keep != originals.DefaultKeep || c.MinSaving != ""
+	if (c.Undo || c.Purge) && narrows {
+		return opts, Usage("--undo and --purge take all originals of the path, and no conditions or --keep: name a subfolder or a film instead")
+	}
 	if config, err := env.config(); err == nil { // --undo must work without it
 		opts.StateDir = config.dir
 	}

@@ -191,6 +191,19 @@ func TestShrinkQueuesTheLargestSavingFirst(t *testing.T) {
 	})
 }
 
+func TestShrinkRecognisesItsResultsInEachFormat(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		for _, name := range []string{"a.mp4", "b.mov", "c.mkv"} {
+			r.film("films/"+name, wasteful)
+		}
+		for _, want := range []string{"shrunk", "already_shrunk"} {
+			lines, _ := r.shrinks(exit.Done, "--again", "--video-codec", "h264")
+			wantResults(t, lines, map[string]string{"a.mp4": want, "b.mov": want, "c.mkv": want})
+		}
+	})
+}
+
 func TestShrinkLeavesAFilmThatChangesMeanwhile(t *testing.T) {
 	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
@@ -211,7 +224,7 @@ func TestShrinkLeavesAFilmThatChangesMeanwhile(t *testing.T) {
 }
 
 func TestShrinkSkipsADamagedFilm(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.film("whole.mkv", "-vf loop=3:10 "+wasteful)
 		whole := mediatest.Read(t, r.at("whole.mkv"))
@@ -244,8 +257,10 @@ func TestShrinkDeletesOnlyOriginalsWhoseResultExists(t *testing.T) {
 	if err := os.Remove(lonely.ResultPath()); err != nil {
 		t.Fatal(err)
 	}
+	lays(t, r.at("films/Ignored/.ignore"), nil)
+	ignored := r.replacedBefore("films/Ignored/Film.mkv")
 	young := []string{"--min-age", "30000"}
-	if _, total := r.shrinks(exit.Done, append(young, "--dry-run")...); total.Kept != 2 {
+	if _, total := r.shrinks(exit.Done, append(young, "--dry-run")...); total.Kept != 3 {
 		t.Errorf("a dry run gives %+v", total)
 	}
 	for _, args := range [][]string{young, {"--purge"}} {
@@ -256,7 +271,7 @@ func TestShrinkDeletesOnlyOriginalsWhoseResultExists(t *testing.T) {
 		}
 	}
 	r.shrinks(exit.Done, "--purge", "--force")
-	r.wantFiles("films", "Due.mkv")
+	r.wantFiles("films", "Due.mkv", "Ignored/.ignore", "Ignored/"+string(ignored.Result.Name))
 }
 
 func TestShrinkRefusesWhatWouldLoseSomething(t *testing.T) {
@@ -270,6 +285,8 @@ func TestShrinkRefusesWhatWouldLoseSomething(t *testing.T) {
 		"--audio-languages none": "never loses its last audio track",
 		"--video-codec copy":     "add --audio-languages",
 		"--drop-tracks 2":        "--drop-tracks: must be commentary",
+		"--drop-tracks a2":       "only for a single film",
+		"--purge --min-age 3":    "no conditions",
 		"--min-saving 0.2":       "whole percentage",
 		"--keep 3m":              "days or hours",
 		"--force":                "only with --purge",

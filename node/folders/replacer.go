@@ -44,7 +44,6 @@ type tries struct {
 
 const (
 	replacerPause = 100 * time.Millisecond // the state changes constantly
-	spareBytes    = 16 << 20               // that a result leaves free
 
 	// patience is how long a result waits for its folder. By then, originals have expired and left room.
 	patience = originals.DefaultKeep + 24*time.Hour
@@ -138,7 +137,11 @@ func (p *replacer) replace(ctx context.Context, f *state.RuleFile, m *state.Medi
 	dir := filepath.Dir(file.Path)
 	hidden := p.hiddenFile(dir)
 	_ = os.Remove(hidden) // of a process that was killed; otherwise it cannot be made
-	if free, total, err := files.Disk(dir); err == nil && total > 0 && free < uint64(f.Result.Blob.Size)+spareBytes {
+	name, need := m.ResultName(f.Result.Format), f.Result.Blob.Size
+	if trial, _ := file.Try(); trial.Copies && name == path.Base(m.In) {
+		need += m.Size()
+	}
+	if free, known := originals.FreeSpace(file.Path); known && free < need {
 		return errDiskFull
 	}
 
@@ -161,7 +164,6 @@ func (p *replacer) replace(ctx context.Context, f *state.RuleFile, m *state.Medi
 		return err
 	}
 
-	name := m.ResultName(f.Result.Format)
 	_, err = originals.Replace(originals.Replacement{Source: file, Result: hidden, Name: name, Keep: originals.DefaultKeep})
 	p.Changed(filepath.Join(s.Dir, filepath.FromSlash(path.Dir(m.In)), name))
 	if err == nil {

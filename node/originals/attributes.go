@@ -54,7 +54,7 @@ func (s Source) prepare(path string) error {
 // A Trial says what replacing a file would be like.
 type Trial struct {
 	Lost   []string // which of "owner", "group", "mode" and "date" a result would not get
-	Copies bool     // the disk has no hard links, so keeping the original under the same name needs space for a copy
+	Copies bool     // no hard link can be made, so keeping the original under the same name needs space for a copy
 }
 
 // Kind returns a text that is the same for files that have the same [Trial].
@@ -72,7 +72,8 @@ func (s Source) Try() (t Trial, err error) {
 	path := f.Name()
 	defer os.Remove(path)
 	f.Close()
-	t.Copies = os.Link(path, path+"2") != nil
+	mayBeProtected := s.Foresee().Lost != nil && files.Writable(s.Path) != nil // Linux refuses links to such a file of another user
+	t.Copies = os.Link(path, path+"2") != nil || mayBeProtected
 	os.Remove(path + "2")
 
 	if err := s.prepare(path); err != nil {

@@ -241,7 +241,7 @@ func TestReplaceWithoutKeepingSurvivesAFaultAtEachOperation(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, k := range keptIn(t, dir) {
-			if err := sound.delete(k, k.checkSpare); err != nil {
+			if err := sound.delete(k, Kept.checkSpare); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -267,11 +267,11 @@ func TestDeleteSurvivesAFaultAtEachOperation(t *testing.T) {
 	suite.Slow(t)
 	eachFault(t, func(t *testing.T, film string, sound, faulty disk) {
 		k := must(sound.replace(replacementFor(t, film)))
-		_ = faulty.delete(k, k.checkSpare)
+		_ = faulty.delete(k, Kept.checkSpare)
 		if err := sound.recover(k.Dir); err != nil {
 			t.Fatal(err)
 		}
-		if err := sound.delete(k, k.checkSpare); err != nil && !errors.Is(err, ErrGone) {
+		if err := sound.delete(k, Kept.checkSpare); err != nil && !errors.Is(err, ErrGone) {
 			t.Fatal(err)
 		}
 		wantOnly(t, k.Dir, "Film.mkv", resultText)
@@ -451,6 +451,68 @@ func TestUndoOfTwoReplacements(t *testing.T) {
 		must(k.Undo())
 	}
 	wantOnly(t, first.Dir, "Film.avi", originalText)
+}
+
+// replacedTwice returns the replacements of a film whose result was replaced again.
+func replacedTwice(t *testing.T, keep time.Duration) (first, second Kept) {
+	first = must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.avi"))))
+	r := replacementFor(t, first.ResultPath())
+	r.Keep = keep
+	write(t, r.Result, "less")
+	return first, must(Replace(r))
+}
+
+func TestUndoAndDeleteOutliveAVersionInBetween(t *testing.T) {
+	first, _ := replacedTwice(t, 0)
+	must(first.Undo())
+	wantOnly(t, first.Dir, "Film.avi", originalText)
+
+	first, second := replacedTwice(t, DefaultKeep)
+	if err := errors.Join(second.Delete(), first.Delete()); err != nil {
+		t.Fatal(err)
+	}
+	wantOnly(t, first.Dir, "Film.mkv", "less")
+}
+
+func TestDeleteSparesAllVersionsOfAFilmThatIsGone(t *testing.T) {
+	first, second := replacedTwice(t, DefaultKeep)
+	os.Remove(second.ResultPath())
+	if err := first.Delete(); !errors.Is(err, ErrNoResult) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestDeleteNoticesOneDamagedByteOfTheResult(t *testing.T) {
+	r := replacementFor(t, newFilm(t, t.TempDir(), "Film.mkv"))
+	result := make([]byte, 4<<20)
+	write(t, r.Result, string(result))
+	k := must(Replace(r))
+	result[200<<10] = 1
+	write(t, k.ResultPath(), string(result))
+	if err := k.Delete(); !errors.Is(err, ErrNoResult) || k.FindResult() == "" {
+		t.Errorf("got %v for damage between the samples", err)
+	}
+}
+
+func TestUndoPutsNoDamagedOriginalOverItsResult(t *testing.T) {
+	k := must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.mkv"))))
+	write(t, k.Path(), originalText[:5])
+	if _, err := k.Undo(); !errors.Is(err, ErrOtherFile) || textOf(k.ResultPath()) != resultText {
+		t.Errorf("got %v and %q", err, contents(k.Dir))
+	}
+}
+
+func TestResultStaysBesideAnOriginalThatTheUserHasPutBack(t *testing.T) {
+	for name, putBack := range map[string]func(from, to string) error{"copied": os.Link, "moved": os.Rename} {
+		k := must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.avi"))))
+		if err := errors.Join(putBack(k.Path(), k.OriginalPath()), Recover(k.Dir)); err != nil {
+			t.Fatal(err)
+		}
+		_ = k.Delete()
+		if got := contents(k.Dir); !maps.Equal(got, map[string]string{"Film.avi": originalText, "Film.mkv": resultText}) {
+			t.Errorf("%s: got %q, want both files", name, got)
+		}
+	}
 }
 
 func FuzzRecord(f *testing.F) {

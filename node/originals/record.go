@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
@@ -25,6 +26,7 @@ const (
 type Record struct {
 	Original Version   `json:"original"`
 	Result   Version   `json:"result"`
+	Checksum string    `json:"checksum"` // CRC-32C of all of the result
 	Replaced time.Time `json:"replaced"`
 	Until    time.Time `json:"until"` // when the original may be deleted
 }
@@ -69,13 +71,21 @@ func newID(now time.Time) string {
 	return now.UTC().Format(time.DateOnly) + "-" + strings.ToLower(rand.Text()[:10])
 }
 
+func (r Record) text() io.Reader {
+	text, _ := json.MarshalIndent(r, "", "  ") // cannot fail: its times are in the range of JSON
+	return bytes.NewReader(append(text, '\n'))
+}
+
 func (k *Kept) readRecord() error {
 	f, err := openRegular(filepath.Join(k.folder(), recordName))
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	k.Record, err = parseRecord(f)
+	record, err := parseRecord(f)
+	if err == nil {
+		k.Record = record
+	}
 	return err
 }
 
@@ -122,6 +132,18 @@ func versionOf(path string) (Version, error) {
 		}
 	}
 	return Version{Name(filepath.Base(path)), info.Size(), hex.EncodeToString(sum.Sum(nil))}, nil
+}
+
+// checksumOf reads all of a file.
+func checksumOf(path string) (string, error) {
+	f, err := openRegular(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
+	_, err = io.CopyBuffer(sum, struct{ io.Reader }{f}, make([]byte, 256<<10)) // the file's own method would take small steps
+	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
 // IsAt reports whether a file is known to have this version, under any name. It reads a megabyte if the size is the same.

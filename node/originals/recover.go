@@ -2,6 +2,7 @@ package originals
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -16,13 +17,17 @@ func (d disk) recover(dir string) error {
 	failures := []error{err}
 	for _, id := range ids {
 		k := Kept{Dir: dir, id: id}
-		if isAbsent(k.claimFile()) && k.hasOtherFiles() {
-			continue
+		finish := d.rollBackAndFinish
+		if isAbsent(k.claimFile()) {
+			if k.hasOtherFiles() {
+				continue
+			}
+			finish = d.finish // nothing was interrupted: somebody has taken the original
 		}
 		unlock, err := d.claim(k)
 		if err == nil {
 			_ = k.readRecord() // without one, no file is touched
-			err = d.finish(k, unlock)
+			err = finish(k, unlock)
 		}
 		if !errors.Is(err, ErrBusy) && exists(k.folder()) {
 			failures = append(failures, err)
@@ -32,6 +37,17 @@ func (d disk) recover(dir string) error {
 		d.removeRoot(dir)
 	}
 	return errors.Join(failures...)
+}
+
+// rollBackAndFinish is like finish after replacing or undoing. If the film has both names, it first removes the result.
+func (d disk) rollBackAndFinish(k Kept, unlock func()) error {
+	if k.Original.Name != k.Result.Name && k.Original.IsAt(k.OriginalPath()) && k.hasPlacedResult() {
+		if err := d.removeSpare(k, k.ResultPath()); err != nil {
+			unlock()
+			return err
+		}
+	}
+	return d.finish(k, unlock)
 }
 
 // finish ends a claim. It removes what the files on the disk show to be spare, whatever was done and however far it got.
@@ -58,9 +74,6 @@ func (d disk) removeSpares(k Kept) error {
 	isRestored := k.Original.IsAt(k.OriginalPath())
 	hasOriginal := isRestored || k.Original.IsAt(k.Path())
 
-	if isRestored && k.Original.Name != k.Result.Name && k.hasPlacedResult() {
-		spares = append(spares, k.ResultPath())
-	}
 	// An exchange leaves the file that it has displaced.
 	wasDropped := k.Until.Equal(k.Replaced) && k.Result.IsAt(k.ResultPath())
 	if k.Result.IsAt(k.staged()) || ((hasOriginal || wasDropped) && k.Original.IsAt(k.staged())) {
@@ -71,13 +84,44 @@ func (d disk) removeSpares(k Kept) error {
 	}
 
 	for _, path := range spares {
-		if isAbsent(path) {
-			continue
-		}
-		if err := d.syncDirs(k.Dir); err != nil { // what makes it spare must outlast its removal
+		if err := d.removeSpare(k, path); err != nil {
 			return err
 		}
-		if err := d.remove(path); err != nil {
+	}
+	if isAbsent(k.Path()) && !isRestored {
+		return d.passOn(k)
+	}
+	return nil
+}
+
+func (d disk) removeSpare(k Kept, path string) error {
+	if isAbsent(path) {
+		return nil
+	}
+	if err := d.syncDirs(k.Dir); err != nil { // what makes it spare must outlast its removal
+		return err
+	}
+	return d.remove(path)
+}
+
+// passOn is called before a replacement without an original is forgotten. If that original was the result of an earlier one, the
+// earlier one gets the later result.
+func (d disk) passOn(later Kept) error {
+	all, _, _ := List(later.Dir)
+	for _, k := range all {
+		if k.id == later.id || !k.Result.hasContentOf(later.Original) || k.FindResult() != "" || !later.hasSuccessor(all) {
+			continue
+		}
+		unlock, err := d.claim(k)
+		if err != nil {
+			return err
+		}
+		next, temp := k.Record, filepath.Join(k.folder(), copyName)
+		next.Result, next.Checksum = later.Result, later.Checksum
+		if err = cmp.Or(d.remove(temp), d.createShared(temp, next.text())); err == nil {
+			err = d.rename(temp, filepath.Join(k.folder(), recordName))
+		}
+		if err := errors.Join(err, d.finish(k, unlock)); err != nil {
 			return err
 		}
 	}

@@ -1,9 +1,6 @@
 package originals
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -63,7 +60,7 @@ func (d disk) replace(r Replacement) (k Kept, err error) {
 	if err == nil && r.Keep == 0 && k.Original.IsAt(k.Path()) && k.Result.IsAt(k.ResultPath()) {
 		_ = d.remove(k.Path()) // otherwise it has expired for the next run
 	}
-	_ = d.finish(k, unlock) // likewise
+	_ = d.rollBackAndFinish(k, unlock) // likewise
 	return k, err
 }
 
@@ -81,6 +78,9 @@ func newKept(r Replacement) (k Kept, err error) {
 		return k, err
 	}
 	k.Result.Name = Name(r.Name)
+	if k.Checksum, err = checksumOf(r.Result); err != nil {
+		return k, err
+	}
 
 	switch {
 	case !k.Original.Name.isPlain() || !k.Result.Name.isPlain():
@@ -137,11 +137,10 @@ func (d disk) writeMarkers(root string) error {
 
 func (d disk) writeRecord(k Kept) error {
 	root := filepath.Dir(k.folder())
-	text, err := json.MarshalIndent(k.Record, "", "  ")
-	if err := cmp.Or(err, d.writeMarkers(root)); err != nil {
+	if err := d.writeMarkers(root); err != nil {
 		return err
 	}
-	if err := d.createShared(filepath.Join(k.folder(), recordName), bytes.NewReader(append(text, '\n'))); err != nil {
+	if err := d.createShared(filepath.Join(k.folder(), recordName), k.text()); err != nil {
 		return err
 	}
 	return d.syncDirs(k.folder(), root, k.Dir)

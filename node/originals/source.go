@@ -4,8 +4,11 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/djherbis/times"
+
+	"malla/blobs/files"
 )
 
 // A Source is a file as it was at one moment. Take it before anything reads the file for its result.
@@ -62,4 +65,11 @@ func (s Source) isUntouched(now fs.FileInfo) bool {
 // IsOnSameDisk reports whether two looks at a path have found it on one file system.
 func IsOnSameDisk(path string, before, now fs.FileInfo) bool {
 	return deviceOf(path, before) == deviceOf(path, now)
+}
+
+// FreeSpace returns the bytes that a replacement may take on the disk of a file. It leaves some for other programs.
+func FreeSpace(path string) (bytes int64, known bool) {
+	const reserve = 1 << 30
+	free, total, err := files.Disk(filepath.Dir(path))
+	return max(0, int64(free)-min(reserve, int64(total)/100)), err == nil && total > 0
 }

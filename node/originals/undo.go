@@ -33,13 +33,18 @@ func (k Kept) FindResult() string {
 func (k Kept) Undo() (path string, err error) { return disk{}.undo(k) }
 
 func (d disk) undo(k Kept) (path string, err error) {
+	_ = k.readRecord() // it may have a later result by now
 	unlock, err := d.claimKept(k)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = d.finish(k, unlock) }() // otherwise the next run cleans up
-
 	result, path := k.FindResult(), k.OriginalPath()
+	if result != "" && !k.Original.IsAt(k.Path()) { // the result may be the only whole film
+		_ = d.finish(k, unlock)
+		return "", ErrOtherFile
+	}
+	defer func() { _ = d.rollBackAndFinish(k, unlock) }() // otherwise the next run cleans up
+
 	if result != "" && result != k.ResultPath() {
 		path = strings.TrimSuffix(result, filepath.Ext(result)) + filepath.Ext(path)
 	}
@@ -97,30 +102,52 @@ func (d disk) claimKept(k Kept) (unlock func(), err error) {
 }
 
 // Delete deletes the original, whatever [Record.Until] says. It fails with [ErrNoResult] or [ErrOtherFile] if that might lose a file.
-func (k Kept) Delete() error { return disk{}.delete(k, k.checkSpare) }
+func (k Kept) Delete() error { return disk{}.delete(k, Kept.checkSpare) }
 
 // Discard is like [Kept.Delete], also if the original is the last copy.
-func (k Kept) Discard() error { return disk{}.delete(k, func() error { return nil }) }
+func (k Kept) Discard() error { return disk{}.delete(k, func(Kept) error { return nil }) }
 
-// checkSpare returns an error unless the kept file is the original, and its result exists.
+// checkSpare returns an error unless the kept file is the original, and the film that has come of it is intact. It reads all of that.
 func (k Kept) checkSpare() error {
 	if !k.Original.IsAt(k.Path()) {
 		return ErrOtherFile
 	}
-	if k.FindResult() != "" {
-		return nil
-	}
 	all, _, _ := List(k.Dir)
-	replacesResult := func(later Kept) bool { return later.Original.hasContentOf(k.Result) && k.Result.IsAt(later.Path()) }
-	if slices.ContainsFunc(all, replacesResult) {
-		return nil
+	last, result := k.follow(all)
+	if result == "" {
+		return ErrNoResult
 	}
-	return ErrNoResult
+	sum, err := checksumOf(result)
+	if err == nil && sum != last.Checksum {
+		return ErrNoResult
+	}
+	return err
 }
 
-func (d disk) delete(k Kept, check func() error) error {
+// follow returns the last of the replacements that began with k, and the path of its result, or "" if that is not in the folder.
+func (k Kept) follow(all []Kept) (last Kept, result string) {
+	for range len(all) + 1 {
+		if result = k.FindResult(); result != "" {
+			break
+		}
+		i := slices.IndexFunc(all, func(later Kept) bool { return later.Original.hasContentOf(k.Result) })
+		if i < 0 {
+			break
+		}
+		k = all[i]
+	}
+	return k, result
+}
+
+func (k Kept) hasSuccessor(all []Kept) bool {
+	_, result := k.follow(all)
+	return result != ""
+}
+
+func (d disk) delete(k Kept, check func(Kept) error) error {
+	_ = k.readRecord() // it may have a later result by now
 	if exists(k.Path()) {
-		if err := check(); err != nil { // before the claim, which would change the folder in every run
+		if err := check(k); err != nil { // before the claim, which would change the folder in every run
 			return err
 		}
 	}
@@ -128,8 +155,5 @@ func (d disk) delete(k Kept, check func() error) error {
 	if err != nil {
 		return err
 	}
-	if err = check(); err == nil {
-		err = d.remove(k.Path())
-	}
-	return errors.Join(err, d.finish(k, unlock))
+	return errors.Join(d.remove(k.Path()), d.finish(k, unlock))
 }

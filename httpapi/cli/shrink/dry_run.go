@@ -77,7 +77,7 @@ func (s *Shrinker) predict(ctx context.Context, films []*film) error {
 		s.report.planned(f, expected)
 	}
 	s.report.total.Measured = len(estimates)
-	s.report.total.FreeSpace, s.report.knowsSpace = freeSpace(films[0].path)
+	s.report.total.FreeSpace, s.report.knowsSpace = originals.FreeSpace(films[0].path)
 	return nil
 }
 

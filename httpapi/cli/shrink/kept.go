@@ -71,13 +71,18 @@ func (s *Shrinker) tidy(ctx context.Context, l listing, del deletion) {
 		}
 		s.recover(dir)
 		for _, k := range slices.Backward(s.keptIn(dir)) { // a later original may be the result of an earlier one
-			switch err := del(k); {
+			err := s.held[k.Path()] // checking it again might read a whole film in each pass
+			if err == nil {
+				err = del(k)
+			}
+			switch {
 			case err == nil:
 				s.report.deleted(k)
 			case errors.Is(err, originals.ErrGone):
 			case errors.Is(err, errNotDue), errors.Is(err, originals.ErrBusy):
 				s.report.keeps(k)
 			case errors.Is(err, originals.ErrNoResult), errors.Is(err, originals.ErrOtherFile):
+				s.held[k.Path()] = err
 				s.report.holds(k, err)
 			default:
 				s.report.failed(k.Path(), local.WithoutPath(err))
@@ -147,6 +152,9 @@ func (s *Shrinker) undo(k originals.Kept) {
 		return
 	case errors.Is(err, originals.ErrNameTaken), errors.Is(err, originals.ErrChanged):
 		s.report.failed(k.OriginalPath(), fmt.Errorf("another program has written that file since. Move it away and try again, or take the original from %s", k.Path()))
+		return
+	case errors.Is(err, originals.ErrOtherFile):
+		s.report.failed(k.OriginalPath(), fmt.Errorf("its original has been changed or damaged, so the smaller film stays. Compare it with %s", k.Path()))
 		return
 	case err != nil:
 		s.report.failed(k.OriginalPath(), local.WithoutPath(err))

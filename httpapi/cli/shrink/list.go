@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"context"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,6 +52,14 @@ func (s *Shrinker) list(ctx context.Context) listing {
 		for _, in := range paths {
 			l.noteNeighbour(filepath.Join(s.root, filepath.FromSlash(in)))
 		}
+	}
+	for _, in := range skipped[filefilter.Ignored] { // its films may have been shrunk before
+		_ = filepath.WalkDir(filepath.Join(s.root, filepath.FromSlash(in)), func(path string, e fs.DirEntry, err error) error {
+			if err == nil && e.Name() == originals.Folder {
+				l.noteNeighbour(path)
+			}
+			return ctx.Err()
+		})
 	}
 	slices.Sort(l.withKept)
 	l.withKept = slices.Compact(l.withKept)

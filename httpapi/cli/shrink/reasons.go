@@ -34,6 +34,7 @@ const (
 	partOfDisc    code = "part_of_disc"
 	nameTaken     code = "name_taken"
 	noSpace       code = "no_space"
+	busy          code = "busy"
 )
 
 // labels name the codes in a summary.
@@ -41,7 +42,7 @@ var labels = map[code]string{
 	alreadyShrunk: "shrunk already", noTracks: "no track to remove", unselected: "not selected", restored: "restored",
 	smallSaving: "would save too little", wouldDiffer: "would lose something", damaged: "damaged", beingWritten: "being written",
 	hardLinks: "several hard links", notAFile: "links", partOfDisc: "parts of a disc or a stream", nameTaken: "new name is taken",
-	noSpace: "not enough free space",
+	noSpace: "not enough free space", busy: "taken by another command",
 }
 
 // isUsual reports whether a reason is not worth a line for each film.
@@ -61,13 +62,16 @@ var knownErrors = []struct {
 }{
 	{replace.ErrOwnResult, alreadyShrunk}, {replace.ErrNothingToChange, noTracks}, {originals.ErrChanged, beingWritten},
 	{originals.ErrBeingWritten, beingWritten}, {originals.ErrHardLinks, hardLinks}, {originals.ErrNotRegular, notAFile},
-	{originals.ErrNameTaken, nameTaken},
+	{originals.ErrNameTaken, nameTaken}, {originals.ErrBusy, busy},
 }
 
 // reasonFor returns the reason that an error stands for. ok is false for a failure.
 func reasonFor(err error) (_ reason, ok bool) {
 	if errors.Is(err, transcode.ErrSourceChanged) {
 		err = originals.ErrChanged
+	}
+	if errors.Is(err, transcode.ErrPartInUse) {
+		err = originals.ErrBusy
 	}
 	if told, ok := errors.AsType[transcode.Objection](err); ok {
 		err = replace.Objection(told)

@@ -26,6 +26,8 @@ type recipe struct {
 	id        string                  // the same for requests with the same results
 	requests  map[string]spec.Request // by format, for those that can hold the codec
 	minSaving *int
+
+	numbersTracks bool // it names tracks by their number
 }
 
 func newRecipe(opts Options) (recipe, error) {
@@ -34,6 +36,7 @@ func newRecipe(opts Options) (recipe, error) {
 	if err != nil {
 		return r, exit.WithCode(exit.BadUsage, err)
 	}
+	r.numbersTracks = own.DropTracks != "" && own.DropTracks != spec.DropCommentary
 	for _, format := range []string{"mkv", "mp4", "mov"} {
 		if request, err := parse(opts, format); err == nil {
 			r.requests[format] = request
@@ -67,6 +70,9 @@ type Conditions struct {
 	MinBitRate           int64 // bits per second
 	MinAgeDays           int
 }
+
+// IsZero reports whether there are no conditions.
+func (c Conditions) IsZero() bool { return !c.needFacts() && c.MinAgeDays == 0 }
 
 // needFacts reports whether the conditions are about the content.
 func (c Conditions) needFacts() bool {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -71,7 +72,10 @@ func (s *Shrinker) choose(ctx context.Context, l listing) ([]*film, error) {
 	}
 
 	slices.SortStableFunc(all, func(a, b *film) int { return cmp.Compare(b.size-b.Guess, a.size-a.Guess) })
-	taken := map[string]bool{}
+	taken := map[string]bool{} // in any case, as a share for Windows sees them
+	for _, path := range l.films {
+		taken[strings.ToLower(path)] = true
+	}
 	var open []*film
 	for _, f := range all {
 		if unmet := s.opts.If.unmet(f.Facts); unmet != "" && f.Codec != "" {
@@ -125,6 +129,8 @@ func (s *Shrinker) consider(path string, l *listing) *film {
 		f.reason = reason{wouldDiffer, strings.ToUpper(f.format) + " cannot hold the chosen codec, and it would need another name"}
 	case f.newPath != path && unnamed == nil:
 		f.settle(originals.ErrNameTaken)
+	case f.newPath != path && !errors.Is(unnamed, fs.ErrNotExist):
+		f.err = fmt.Errorf("it cannot get the extension .mkv: %w", local.WithoutPath(unnamed))
 	case s.isKnownDamaged(path):
 		f.reason = reason{damaged, "malla check has found damage"}
 	default:

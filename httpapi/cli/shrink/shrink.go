@@ -65,6 +65,7 @@ type Shrinker struct {
 	nodes    func(context.Context) ([]api.NodeStatus, error)
 
 	trials map[string]originals.Trial // by [originals.Source.Kind]
+	held   map[string]error           // path of an original -> why it was not deleted
 }
 
 // New checks the path and the program. The path may be a film that is missing, for [Shrinker.Undo].
@@ -73,7 +74,7 @@ func New(opts Options) (*Shrinker, error) {
 	if err != nil || opts.Path == "" {
 		return nil, exit.Usage("name a folder or a file of this machine")
 	}
-	s := &Shrinker{opts: opts, root: root, report: newReporter(opts.Output), trials: map[string]originals.Trial{}}
+	s := &Shrinker{opts: opts, root: root, report: newReporter(opts.Output), trials: map[string]originals.Trial{}, held: map[string]error{}}
 	info, err := os.Stat(root)
 	if s.isFolder = err == nil && info.IsDir(); !s.isFolder {
 		info, err = os.Stat(filepath.Dir(root))
@@ -135,6 +136,9 @@ func (s *Shrinker) prepare() (err error) {
 		return s.missing(err)
 	}
 	s.recipe, err = newRecipe(s.opts)
+	if err == nil && s.isFolder && s.recipe.numbersTracks {
+		return exit.Usage("--drop-tracks takes numbers only for a single film, because each film and each result has other ones: use languages or commentary")
+	}
 	return err
 }
 

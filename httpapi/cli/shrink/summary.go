@@ -146,7 +146,7 @@ func (r *reporter) spaceLines(keep time.Duration) (lines []string) {
 			screen.Count(t.Kept, "original"), console.Size(t.KeptSize), t.KeptUntil.Local().Format("2 January 2006, 15:04")))
 	}
 	if t.Held > 0 {
-		lines = append(lines, fmt.Sprintf("%s of %s may be the only copy. --undo restores such a film, and --purge --force deletes it.",
+		lines = append(lines, fmt.Sprintf("%s of %s may be the only copy. Look at them: --undo puts back a missing film, and --purge --force deletes them.",
 			screen.Count(t.Held, "original"), console.Size(t.HeldSize)))
 	}
 	if r.knowsSpace && keep > 0 && t.OutputSize > t.FreeSpace {

@@ -121,10 +121,10 @@ func (b *batch) admit(f *film) (need int64, err error) {
 	}
 
 	need = b.spaceFor(f, trial)
-	if free, known := freeSpace(f.path); known && free < need+b.promised.Load() {
+	if free, known := originals.FreeSpace(f.path); known && free < need+b.promised.Load() {
 		b.running.Wait() // what they need is only a guess
 	}
-	if free, known := freeSpace(f.path); known && free < need {
+	if free, known := originals.FreeSpace(f.path); known && free < need {
 		f.reason = reason{noSpace, fmt.Sprintf("it needs about %s of free space, and its disk has %s to spare", console.Size(need), console.Size(free))}
 	}
 	return need, nil
@@ -151,7 +151,7 @@ func (s *Shrinker) try(f *film, try func(originals.Source) (originals.Trial, err
 			f.path, console.JoinWords(trial.Lost, "and")))
 	}
 	if trial.Copies && s.opts.Keep > 0 {
-		s.report.noticeOnce("This disk has no hard links, so originals are copied to be kept. That needs time and space; --keep 0 avoids it.")
+		s.report.noticeOnce("Some originals cannot be linked here, so they are copied to be kept. That needs time and space; --keep 0 avoids it.")
 	}
 	return trial, nil
 }
@@ -169,13 +169,6 @@ func (s *Shrinker) spaceFor(f *film, trial originals.Trial) int64 {
 		need += f.size
 	}
 	return need
-}
-
-// freeSpace returns the bytes that malla may take on the disk of a file. It leaves some for other programs.
-func freeSpace(path string) (bytes int64, known bool) {
-	const reserve = 1 << 30
-	free, total, err := files.Disk(filepath.Dir(path))
-	return max(0, int64(free)-min(reserve, int64(total)/100)), err == nil && total > 0
 }
 
 func (b *batch) shrink(ctx context.Context, f *film, turn transcode.Turn) {
@@ -231,7 +224,9 @@ func (b *batch) end(ctx context.Context, f *film, err error) {
 		return
 	}
 	f.settle(err)
-	if f.reason.Code != noSpace {
+	if entries, _ := os.ReadDir(filepath.Dir(f.path)); len(entries) == 0 {
+		f.reason, f.err = reason{}, errors.New("its folder is gone or empty: it was moved, or its disk is disconnected")
+	} else if f.reason.Code != noSpace {
 		b.remember(ctx, f)
 	}
 	b.report.ended(f)

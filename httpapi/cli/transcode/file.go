@@ -86,7 +86,9 @@ func (f *conversion) convert(ctx context.Context) (api.Job, error) {
 				f.awaitSpace(ctx)
 			}
 		case keepWork:
-			f.resumable.Store(true)
+			if f.film == nil || !errors.Is(err, ErrPartInUse) { // otherwise the other command needs the job, and ends it
+				f.resumable.Store(true)
+			}
 			return job, err
 		case cleanUp:
 			f.release(ctx, job)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -152,6 +153,14 @@ func (f *conversion) handOver(ctx context.Context, result api.TempFile, part *os
 	}
 	if err := f.film.Commit(path); err != nil {
 		return commitError{err}
+	}
+
+	dir, prefix := filepath.Split(strings.TrimSuffix(part.Name(), "part"))
+	entries, _ := os.ReadDir(dir + ".")
+	for _, e := range entries { // of a command that was killed just here
+		if strings.HasPrefix(e.Name(), prefix) && strings.HasSuffix(e.Name(), ".part") {
+			os.Remove(dir + e.Name())
+		}
 	}
 	return nil
 }

@@ -75,6 +75,9 @@ func (f *conversion) checkDestination(ctx context.Context) (finished bool, err e
 	return false, fmt.Errorf("%s exists: add --overwrite to replace it", f.to)
 }
 
+// ErrPartInUse means that another command has the same destination.
+var ErrPartInUse = errors.New("another malla transcode is writing it")
+
 var (
 	errWrittenMeanwhile = errors.New("another program has written it meanwhile")
 	errPartRemoved      = errors.New("another program has removed its temporary file")
@@ -142,7 +145,7 @@ func createPart(destination string) (*os.File, error) {
 		}
 		old.Close()
 		if busy {
-			return nil, errors.New("another malla transcode is writing it")
+			return nil, ErrPartInUse
 		}
 	}
 	part, err := files.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o666)

@@ -7,6 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path"
 	"strings"
 
 	"golang.org/x/sync/semaphore"
@@ -17,6 +19,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // ErrNoFFmpeg means that this machine has no usable FFmpeg.
@@ -64,8 +67,8 @@ type Facts struct {
 
 // Look reads the headers of a film. The error is a [replace.Objection] or [Unreadable] if it is about the file. With an
 // objection, some facts are known.
-func (s *Surveyor) Look(ctx context.Context, path string, r spec.Request) (Facts, error) {
-	input, release, err := s.ffmpeg.Input(path)
+func (s *Surveyor) Look(ctx context.Context, file string, r spec.Request) (Facts, error) {
+	input, release, err := s.ffmpeg.Input(file)
 	if err != nil {
 		return Facts{}, err
 	}
@@ -75,6 +78,9 @@ func (s *Surveyor) Look(ctx context.Context, path string, r spec.Request) (Facts
 	film, _ := info.Video()
 	width, height := film.Size()
 	facts := Facts{Codec: film.Codec, Height: max(height, width*9/16), BitRate: info.BitRate}
+	if err == nil {
+		err = s.objectionToBoxes(input, p)
+	}
 	if err != nil {
 		return facts, err
 	}
@@ -98,6 +104,26 @@ func (s *Surveyor) plan(ctx context.Context, input string, r spec.Request) (info
 		p, err = replace.Plan(r, info)
 	}
 	return info, p, aboutFile(err)
+}
+
+// objectionToBoxes finds the boxes that no result in an MP4 or MOV has. The proof would find them only after encoding.
+func (s *Surveyor) objectionToBoxes(input string, p plan.Plan) error {
+	if p.Input.Container != media.MOV || p.Format.Container != media.MOV {
+		return nil
+	}
+	f, err := os.Open(input)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	defer s.ffmpeg.RecoverParser()
+	extras, _ := mediafile.Extras(f, p.Input.Size, media.MOV) // the proof reads them again
+	for _, x := range extras {
+		if !x.Text && x.Track == "" && (x.Data == "" || path.Dir(x.Name) == "moov/udta" || x.Name == "uuid") {
+			return replace.Objection(fmt.Sprintf("the result would lack the metadata %+.60q", x.Name))
+		}
+	}
+	return nil
 }
 
 // aboutFile changes an error of FFmpeg for which the file is to blame.

@@ -15,6 +15,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/e2e"
+	"malla/node/media"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 	"malla/node/originals"
@@ -282,7 +283,7 @@ func TestShrunkFilesKeepTheirItems(t *testing.T) {
 	d.mesh.Node(0).Kill()
 	d.shrink("unhashed.avi", "unhashed.mkv", film("a.mkv", "-c:v mpeg4 -q:v 20"), time.Hour)
 	d.shrink("same.mp4", "same.mp4", film("b.mp4", "-c:v mpeg4 -q:v 21"), time.Hour)
-	d.shrink("unrecorded.avi", "unrecorded.mkv", film("c.mkv", "-c:v mpeg4 -q:v 22"), 0)
+	d.shrink("unrecorded.avi", "unrecorded.mkv", video(t, "c.mkv", "-c:v", "mpeg4", "-metadata:s:v", "encoder="+media.ShrunkMark), 0)
 	d.shrink("renamed.mkv", "renamed.mkv", film("d.mkv", "-c:v mpeg4 -q:v 23"), time.Hour)
 	d.rename("renamed.mkv", "new name.mkv")
 	d.restart()
@@ -302,10 +303,10 @@ func TestShrunkFilesKeepTheirItems(t *testing.T) {
 	move("unhashed.mkv", "unhashed.avi")
 	d.wantItems(want)
 
-	d.shrink("other.mkv", "other.mkv", film("e.mkv", "-c:v mpeg4 -t 1"), 0)
+	d.shrink("other.mkv", "other.mkv", film("e.mkv", "-c:v mjpeg"), 0)
 	d.scan()
 	if d.items()["other.mkv"] == before["other.mkv"] {
-		t.Error("a film of another length has the item, want a new one")
+		t.Error("a film without the mark has the item, want a new one")
 	}
 }
 

@@ -24,6 +24,11 @@ const (
 	idFullLanguage   = 0x22b59d
 	idInterlaced     = 0x9a
 	idFieldOrder     = 0x9d
+
+	idAdditionMapping = 0x41e4
+	idAdditionValue   = 0x41f0
+	idAdditionType    = 0x41e7
+	idAdditionData    = 0x41ed
 )
 
 // masters lists the elements that are entered, with the children that are no extras.
@@ -124,6 +129,9 @@ func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 		if value := binio.Uint(start); value != 0 && value != 2 { // which mean progressive or undetermined
 			x.Flag(media.InterlacingExtra)
 		}
+	case id == idAdditionMapping && to-from <= media.MaxExtraBytes: // muxers differ in the name and the order of its parts
+		mapping := x.File.Read(from, int(to-from))
+		x.Value(name, fmt.Sprintf("%d %d %x", numberOf(mapping, idAdditionValue), numberOf(mapping, idAdditionType), childOf(mapping, idAdditionData)))
 	case slices.Contains(textElements, id):
 		x.Text(name, from, to)
 	case slices.Contains(enabledFlags, id) && binio.Uint(start) == 0:

@@ -52,7 +52,7 @@ const videoEntrySize = 78
 // left to FFmpeg.
 func (t *track) avc(e box) bool {
 	b := t.file.Read(e.from, videoEntrySize)
-	if b == nil || binary.BigEndian.Uint16(b[6:]) != 1 {
+	if b == nil || binary.BigEndian.Uint16(b[6:]) != 1 || bytes.Contains(b, []byte(media.ShrunkMark)) { // as the name of its encoder
 		return false
 	}
 	parts, ok := boxesIn(t.file, e.from+videoEntrySize, e.to)
