@@ -225,7 +225,7 @@ func TestRights(t *testing.T) {
 // protocols are the first words of the addresses by which files leave the mesh, or come in. The other addresses are about
 // accounts, jobs and nodes. TestRightsOnEveryWayToASong has rows for each protocol.
 var allProtocols = map[string]string{
-	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API",
+	"media": "API", "archive": "API", "folders": "API", "albums": "API", "check": "API", "convert": "API", "share": "API", "search": "API",
 	"rest": "apps", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
 	"oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
@@ -369,6 +369,9 @@ func TestRightsOnEveryWayToASong(t *testing.T) {
 		{"API", "convert", func(who, id string) bool {
 			return viaAPI("POST", "/convert", api.ConvertRequest{InputFile: id, OutputFormat: "mp3"})(who, id)
 		}, "ana eve song album list", whole}, // into their own library
+		{"API", "check", func(who, id string) bool {
+			return viaAPI("POST", "/check", api.CheckRequest{InputFile: id})(who, id)
+		}, "ana eve song album list", whole},
 		{"API", "link", viaAPI("POST", "/share/ID", nil), own, own},
 		{"apps", "details", rest("getSong"), open, whole},
 		{"apps", "bytes", rest("stream"), open, whole},

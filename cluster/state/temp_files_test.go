@@ -140,6 +140,7 @@ func TestTempJobThatReplacesEndsWithAnObjectionAndNoOutput(t *testing.T) {
 	st := withTempFile(t)
 	job, ofLibrary := tempJob("j"), convert("k")
 	job.Replacement, ofLibrary.Replacement = &Replacement{MaxPercent: 80}, &Replacement{}
+	st.ok(AddMedia{ID: "m1", Owner: "u1", Name: "a.mkv", Content: content("a"), At: now})
 	st.refused(ofLibrary, Invalid)
 	st.ok(job)
 	st.ok(AssignTasks{Assignments: []Assignment{{"j-t", "n1"}}, At: now})

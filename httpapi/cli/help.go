@@ -12,8 +12,8 @@ import (
 // helpGroups lists every command of the program. The overview describes those of the first group,
 // and names the others.
 var helpGroups = []struct{ title, commands string }{
-	{"Get started", "transcode shrink demo serve login put convert get"},
-	{"Library", "ls mv rm trash play playlist share links import keep waiting lost"},
+	{"Get started", "transcode shrink demo serve login put convert"},
+	{"Library", "ls get mv rm trash play playlist share links import keep waiting lost"},
 	{"Jobs", "jobs job wait log cancel retry priority presets rules webhooks"},
 	{"Account", "logout password second-factor sessions tokens apps usage"},
 	{"Mesh", "status health nodes zones settings users folders audit secret"},

@@ -28,7 +28,7 @@ func isOtherEncoding(old, film state.Content) bool {
 	if !hasVideo || !state.SameLength(old.Duration, film.Duration) || width != newWidth || height != newHeight {
 		return false
 	}
-	return (b.Shrunk && !a.Shrunk) || differsOnlyInTracks(old, film)
+	return a.Shrunk != b.Shrunk || differsOnlyInTracks(old, film)
 }
 
 func differsOnlyInTracks(a, b state.Content) bool {

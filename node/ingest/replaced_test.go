@@ -36,5 +36,8 @@ func TestOtherEncodingNeedsTheMarkOrFewerTracks(t *testing.T) {
 		if got := isOtherEncoding(film("mov", 60, h264, "aac", "ac3"), row.other); got != row.want {
 			t.Errorf("%s: got %v, want %v", name, got, row.want)
 		}
+		if got := isOtherEncoding(row.other, film("mov", 60, h264, "aac", "ac3")); got != row.want {
+			t.Errorf("undoing %s: got %v, want %v", name, got, row.want)
+		}
 	}
 }

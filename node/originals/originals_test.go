@@ -406,15 +406,47 @@ func TestRecoverWaitsForAnotherComputer(t *testing.T) {
 	wantOnly(t, k.Dir, "Film.mkv", originalText)
 }
 
-func TestUndoFollowsARenamedResultInACopiedFolder(t *testing.T) {
+func TestUndoWorksInACopiedFolderAndFollowsARenamedResult(t *testing.T) {
 	k := must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.avi"))))
-	dir := filepath.Join(t.TempDir(), "elsewhere")
-	err := errors.Join(os.CopyFS(dir, os.DirFS(k.Dir)), os.Rename(filepath.Join(dir, "Film.mkv"), filepath.Join(dir, "Film (2011).mkv")))
-	if err != nil {
+	dir, renamed := filepath.Join(t.TempDir(), "elsewhere"), filepath.Join(k.Dir, "Film (2011).mkv")
+	if err := errors.Join(os.CopyFS(dir, os.DirFS(k.Dir)), os.Rename(k.ResultPath(), renamed)); err != nil {
 		t.Fatal(err)
 	}
 	must(keptIn(t, dir)[0].Undo())
-	wantOnly(t, dir, "Film (2011).avi", originalText)
+	wantOnly(t, dir, "Film.avi", originalText)
+
+	again := replacementFor(t, renamed)
+	again.Keep = 0
+	write(t, again.Result, "less")
+	must(Replace(again))
+	must(k.Undo())
+	wantOnly(t, k.Dir, "Film (2011).avi", originalText)
+}
+
+func TestUndoAndDeleteTakeNoEqualResultForTheirOwn(t *testing.T) {
+	dir := t.TempDir()
+	a, b := must(Replace(replacementFor(t, newFilm(t, dir, "A.mkv")))), replacementFor(t, newFilm(t, dir, "B.mkv"))
+	b.Keep = 0
+	must(Replace(b))
+	os.Remove(a.ResultPath())
+	if err := a.Delete(); !errors.Is(err, ErrNoResult) {
+		t.Errorf("got %v for the original of a deleted film", err)
+	}
+	must(a.Undo())
+	if got := contents(dir); !maps.Equal(got, map[string]string{"A.mkv": originalText, "B.mkv": resultText}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestDeleteNoticesAFilmThatVanishesWhileItIsRead(t *testing.T) {
+	k := must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.mkv"))))
+	err := disk{}.delete(k, func(k Kept) (Source, error) {
+		defer os.Remove(k.ResultPath())
+		return k.checkSpare()
+	})
+	if !errors.Is(err, ErrNoResult) || !exists(k.Path()) {
+		t.Errorf("got %v and %q", err, contents(k.Dir))
+	}
 }
 
 func TestUndoAndDeleteSpareWhatMayBeTheOnlyCopy(t *testing.T) {
@@ -444,7 +476,7 @@ func TestUndoOfTwoReplacements(t *testing.T) {
 	second := replacementFor(t, first.ResultPath())
 	write(t, second.Result, "less")
 	must(Replace(second))
-	if err := first.checkSpare(); err != nil {
+	if _, err := first.checkSpare(); err != nil {
 		t.Errorf("the first original cannot expire: %v", err)
 	}
 	for _, k := range keptIn(t, first.Dir) {
@@ -492,6 +524,17 @@ func TestDeleteNoticesOneDamagedByteOfTheResult(t *testing.T) {
 	if err := k.Delete(); !errors.Is(err, ErrNoResult) || k.FindResult() == "" {
 		t.Errorf("got %v for damage between the samples", err)
 	}
+
+	again := replacementFor(t, k.ResultPath())
+	later := must(Replace(again))
+	if err := k.Delete(); !errors.Is(err, ErrNoResult) {
+		t.Errorf("got %v after the damaged result was replaced", err)
+	}
+	result[201<<10] = 1
+	write(t, later.Path(), string(result))
+	if _, err := later.Undo(); !errors.Is(err, ErrOtherFile) {
+		t.Errorf("got %v for an original with such damage", err)
+	}
 }
 
 func TestUndoPutsNoDamagedOriginalOverItsResult(t *testing.T) {
@@ -500,6 +543,13 @@ func TestUndoPutsNoDamagedOriginalOverItsResult(t *testing.T) {
 	if _, err := k.Undo(); !errors.Is(err, ErrOtherFile) || textOf(k.ResultPath()) != resultText {
 		t.Errorf("got %v and %q", err, contents(k.Dir))
 	}
+}
+
+func TestUndoAcceptsAnOriginalThatTheUserHasCopiedBack(t *testing.T) {
+	k := must(Replace(replacementFor(t, newFilm(t, t.TempDir(), "Film.avi"))))
+	write(t, k.OriginalPath(), originalText)
+	must(k.Undo())
+	wantOnly(t, k.Dir, "Film.avi", originalText)
 }
 
 func TestResultStaysBesideAnOriginalThatTheUserHasPutBack(t *testing.T) {

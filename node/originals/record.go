@@ -26,7 +26,6 @@ const (
 type Record struct {
 	Original Version   `json:"original"`
 	Result   Version   `json:"result"`
-	Checksum string    `json:"checksum"` // CRC-32C of all of the result
 	Replaced time.Time `json:"replaced"`
 	Until    time.Time `json:"until"` // when the original may be deleted
 }
@@ -36,6 +35,9 @@ type Version struct {
 	Name    Name   `json:"name"`
 	Size    int64  `json:"size"`
 	Samples string `json:"samples"` // SHA-256 of its start, its end and some parts between them
+
+	Checksum string `json:"checksum,omitempty"` // CRC-32C of all of it; empty for an original that nothing needs
+	FileID   uint64 `json:"file_id,omitempty"`  // such as its inode; it tells a renamed file from an equal one
 }
 
 // A Name is the name of a file in its folder. One that is not UTF-8 is stored as a slash and hex digits.
@@ -131,7 +133,7 @@ func versionOf(path string) (Version, error) {
 			return Version{}, err
 		}
 	}
-	return Version{Name(filepath.Base(path)), info.Size(), hex.EncodeToString(sum.Sum(nil))}, nil
+	return Version{Name: Name(filepath.Base(path)), Size: info.Size(), Samples: hex.EncodeToString(sum.Sum(nil)), FileID: idOf(path, info)}, nil
 }
 
 // checksumOf reads all of a file.
@@ -157,4 +159,18 @@ func (v Version) IsAt(path string) bool {
 
 func (v Version) hasContentOf(other Version) bool {
 	return v.Size == other.Size && v.Samples == other.Samples
+}
+
+// isIntactAt is like [Version.IsAt], but reads all of the file.
+func (v Version) isIntactAt(path string) (bool, error) {
+	if !v.IsAt(path) {
+		return false, nil
+	}
+	sum, err := checksumOf(path)
+	return err == nil && sum == v.Checksum, err
+}
+
+// isSameFile reports whether two records are about one file, unchanged. Two films can have equal results.
+func (v Version) isSameFile(other Version) bool {
+	return v.hasContentOf(other) && v.Checksum == other.Checksum && (v.Name == other.Name || v.FileID == other.FileID)
 }

@@ -109,7 +109,7 @@ func (d disk) removeSpare(k Kept, path string) error {
 func (d disk) passOn(later Kept) error {
 	all, _, _ := List(later.Dir)
 	for _, k := range all {
-		if k.id == later.id || !k.Result.hasContentOf(later.Original) || k.FindResult() != "" || !later.hasSuccessor(all) {
+		if k.id == later.id || !k.Result.isSameFile(later.Original) || k.FindResult() != "" || later.FindFilm(all) == "" {
 			continue
 		}
 		unlock, err := d.claim(k)
@@ -117,7 +117,8 @@ func (d disk) passOn(later Kept) error {
 			return err
 		}
 		next, temp := k.Record, filepath.Join(k.folder(), copyName)
-		next.Result, next.Checksum = later.Result, later.Checksum
+		next.Result = later.Result
+		next.Result.Name = Name(withExtensionOf(string(k.Result.Name), string(later.Result.Name))) // so that a rename still shows
 		if err = cmp.Or(d.remove(temp), d.createShared(temp, next.text())); err == nil {
 			err = d.rename(temp, filepath.Join(k.folder(), recordName))
 		}

@@ -78,8 +78,13 @@ func newKept(r Replacement) (k Kept, err error) {
 		return k, err
 	}
 	k.Result.Name = Name(r.Name)
-	if k.Checksum, err = checksumOf(r.Result); err != nil {
+	if k.Result.Checksum, err = checksumOf(r.Result); err != nil {
 		return k, err
+	}
+	if earlier, _, _ := List(k.Dir); r.Keep != 0 || len(earlier) > 0 {
+		if k.Original.Checksum, err = checksumOf(r.Source.Path); err != nil {
+			return k, err
+		}
 	}
 
 	switch {

@@ -11,6 +11,8 @@ import (
 
 func linksOf(_ string, info fs.FileInfo) int { return int(info.Sys().(*syscall.Stat_t).Nlink) }
 
+func idOf(_ string, info fs.FileInfo) uint64 { return info.Sys().(*syscall.Stat_t).Ino }
+
 func deviceOf(_ string, info fs.FileInfo) string { return fmt.Sprint(info.Sys().(*syscall.Stat_t).Dev) }
 
 func ownerOf(info fs.FileInfo) (uid, gid int) {

@@ -8,17 +8,20 @@ import (
 	"syscall"
 )
 
-func linksOf(path string, _ fs.FileInfo) int {
-	f, err := os.Open(path)
-	if err != nil {
-		return 1
+func linksOf(path string, _ fs.FileInfo) int { return int(detailsOf(path).NumberOfLinks) }
+
+func idOf(path string, _ fs.FileInfo) uint64 {
+	details := detailsOf(path)
+	return uint64(details.FileIndexHigh)<<32 | uint64(details.FileIndexLow)
+}
+
+// detailsOf returns zeros if the file cannot be opened.
+func detailsOf(path string) (details syscall.ByHandleFileInformation) {
+	if f, err := os.Open(path); err == nil {
+		_ = syscall.GetFileInformationByHandle(syscall.Handle(f.Fd()), &details)
+		f.Close()
 	}
-	defer f.Close()
-	var info syscall.ByHandleFileInformation
-	if syscall.GetFileInformationByHandle(syscall.Handle(f.Fd()), &info) != nil {
-		return 1
-	}
-	return int(info.NumberOfLinks)
+	return details
 }
 
 func deviceOf(path string, _ fs.FileInfo) string { return filepath.VolumeName(path) }

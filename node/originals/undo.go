@@ -1,6 +1,7 @@
 package originals
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -21,11 +22,26 @@ func (k Kept) FindResult() string {
 	entries, _ := os.ReadDir(k.Dir)
 	for _, e := range entries {
 		path := filepath.Join(k.Dir, e.Name())
-		if filepath.Ext(path) == filepath.Ext(k.ResultPath()) && k.Result.IsAt(path) {
+		if filepath.Ext(path) != filepath.Ext(k.ResultPath()) || !k.Result.IsAt(path) {
+			continue
+		}
+		all, _, _ := List(k.Dir)
+		hasOwnOriginal := slices.ContainsFunc(all, func(other Kept) bool { return other.ResultPath() == path && other.Result.hasContentOf(k.Result) })
+		if info, err := e.Info(); err == nil && idOf(path, info) == k.Result.FileID && !hasOwnOriginal {
 			return path
 		}
 	}
 	return ""
+}
+
+// FindFilm is like [Kept.FindResult], and follows later replacements of the result. all is from [List].
+func (k Kept) FindFilm(all []Kept) string {
+	_, result := k.follow(all)
+	return result
+}
+
+func withExtensionOf(path, other string) string {
+	return strings.TrimSuffix(path, filepath.Ext(path)) + filepath.Ext(other)
 }
 
 // Undo puts the original back, deletes the result, and returns the original's path. It follows a result that was renamed.
@@ -39,14 +55,16 @@ func (d disk) undo(k Kept) (path string, err error) {
 		return "", err
 	}
 	result, path := k.FindResult(), k.OriginalPath()
-	if result != "" && !k.Original.IsAt(k.Path()) { // the result may be the only whole film
-		_ = d.finish(k, unlock)
-		return "", ErrOtherFile
+	finish := d.finish
+	defer func() { _ = finish(k, unlock) }() // otherwise the next run cleans up
+	if result != "" {                        // it may be the only whole film
+		if intact, err := k.Original.isIntactAt(k.Path()); !intact {
+			return "", cmp.Or(err, ErrOtherFile)
+		}
 	}
-	defer func() { _ = d.rollBackAndFinish(k, unlock) }() // otherwise the next run cleans up
 
 	if result != "" && result != k.ResultPath() {
-		path = strings.TrimSuffix(result, filepath.Ext(result)) + filepath.Ext(path)
+		path = withExtensionOf(result, path)
 	}
 	put := func(from string) error { return d.renameNew(from, path) }
 	if result == path {
@@ -57,7 +75,13 @@ func (d disk) undo(k Kept) (path string, err error) {
 		put = func(from string) error { return d.swap(from, Source{result, info}) }
 	}
 
-	err = put(k.Path())
+	isBack := areEqual(k.Path(), path) // the user has copied it
+	if isBack || isAbsent(path) {
+		finish = d.rollBackAndFinish
+	}
+	if !isBack {
+		err = put(k.Path())
+	}
 	if errors.Is(err, syscall.EXDEV) {
 		if err = d.copyFile(k.Path(), k.stagedCopy(), k.staged()); err == nil {
 			err = put(k.staged())
@@ -105,23 +129,25 @@ func (d disk) claimKept(k Kept) (unlock func(), err error) {
 func (k Kept) Delete() error { return disk{}.delete(k, Kept.checkSpare) }
 
 // Discard is like [Kept.Delete], also if the original is the last copy.
-func (k Kept) Discard() error { return disk{}.delete(k, func(Kept) error { return nil }) }
+func (k Kept) Discard() error {
+	return disk{}.delete(k, func(Kept) (Source, error) { return Source{}, nil })
+}
 
-// checkSpare returns an error unless the kept file is the original, and the film that has come of it is intact. It reads all of that.
-func (k Kept) checkSpare() error {
+// checkSpare returns the film that has come of the original, or an error unless it is intact. It reads all of that film.
+func (k Kept) checkSpare() (film Source, err error) {
 	if !k.Original.IsAt(k.Path()) {
-		return ErrOtherFile
+		return film, ErrOtherFile
 	}
 	all, _, _ := List(k.Dir)
 	last, result := k.follow(all)
-	if result == "" {
-		return ErrNoResult
+	if film.Info, err = os.Lstat(result); err != nil {
+		return film, ErrNoResult
 	}
-	sum, err := checksumOf(result)
-	if err == nil && sum != last.Checksum {
-		return ErrNoResult
+	film.Path = result
+	if intact, err := last.Result.isIntactAt(result); !intact {
+		return film, cmp.Or(err, ErrNoResult)
 	}
-	return err
+	return film, nil
 }
 
 // follow returns the last of the replacements that began with k, and the path of its result, or "" if that is not in the folder.
@@ -130,7 +156,7 @@ func (k Kept) follow(all []Kept) (last Kept, result string) {
 		if result = k.FindResult(); result != "" {
 			break
 		}
-		i := slices.IndexFunc(all, func(later Kept) bool { return later.Original.hasContentOf(k.Result) })
+		i := slices.IndexFunc(all, func(later Kept) bool { return later.Original.isSameFile(k.Result) })
 		if i < 0 {
 			break
 		}
@@ -139,21 +165,22 @@ func (k Kept) follow(all []Kept) (last Kept, result string) {
 	return k, result
 }
 
-func (k Kept) hasSuccessor(all []Kept) bool {
-	_, result := k.follow(all)
-	return result != ""
-}
-
-func (d disk) delete(k Kept, check func(Kept) error) error {
+// delete deletes the original if check allows it, and the film that check returns is still there. That film may be zero.
+func (d disk) delete(k Kept, check func(Kept) (Source, error)) error {
 	_ = k.readRecord() // it may have a later result by now
-	if exists(k.Path()) {
-		if err := check(k); err != nil { // before the claim, which would change the folder in every run
-			return err
-		}
+	if !exists(k.Path()) {
+		return cmp.Or(d.recover(k.Dir), ErrGone)
+	}
+	film, err := check(k) // before the claim, which would change the folder in every run
+	if err != nil {
+		return err
 	}
 	unlock, err := d.claimKept(k)
 	if err != nil {
 		return err
+	}
+	if now, gone := os.Lstat(film.Path); film.Path != "" && (gone != nil || !film.isSame(now)) {
+		return errors.Join(ErrNoResult, d.finish(k, unlock))
 	}
 	return errors.Join(d.remove(k.Path()), d.finish(k, unlock))
 }

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/djherbis/times"
@@ -33,17 +32,20 @@ func (s *Shrinker) keptIn(dir string) []originals.Kept {
 		return all
 	}
 
-	stem := func(path string) string { return strings.TrimSuffix(path, filepath.Ext(path)) }
 	paths := []string{s.root} // that the film has had
 	var own []originals.Kept
 	for _, k := range all {
-		isRenamed := k.Result.IsAt(s.root) && !k.Result.IsAt(k.ResultPath())
 		isEarlier := slices.Contains(paths, k.ResultPath()) || slices.Contains(paths, k.OriginalPath())
-		if isRenamed || (isEarlier && stem(k.ResultPath()) == stem(k.OriginalPath())) {
+		if isEarlier || (!exists(k.ResultPath()) && k.FindFilm(all) == s.root) {
 			own, paths = append(own, k), append(paths, k.OriginalPath())
 		}
 	}
 	return own
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }
 
 // A deletion deletes an original, or returns errNotDue.

@@ -157,7 +157,7 @@ func (s settings) shrinkOnNodes(ctx context.Context, out *report) error {
 	const least = 2.7
 	var took []float64
 	for _, nodes := range []int{1, 3} {
-		dir, err := s.newLibrary(ctx, mixedLibrary[1:4])
+		dir, err := s.newLibrary(ctx, mixedLibrary[1:5])
 		if err != nil {
 			return err
 		}
@@ -174,7 +174,7 @@ func (s settings) shrinkOnNodes(ctx context.Context, out *report) error {
 	}
 
 	gain := took[0] / took[1]
-	out.title("malla shrink on nodes of %g cores (%s): three of those films, single runs", s.cores, mesh.ThrottleKind())
+	out.title("malla shrink on nodes of %g cores (%s): four of those films, single runs", s.cores, mesh.ThrottleKind())
 	out.table([][]string{
 		{"one node", "three nodes", "ratio", "limit", "verdict"},
 		{seconds(took[0]), seconds(took[1]), ratio(gain), ratio(least), out.atLeast(gain, least)},
