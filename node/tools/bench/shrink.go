@@ -155,7 +155,7 @@ func (s settings) shrinkAlone(ctx context.Context, out *report) error {
 
 func (s settings) shrinkOnNodes(ctx context.Context, out *report) error {
 	const least = 2.7
-	var took []float64
+	var took, used []float64
 	for _, nodes := range []int{1, 3} {
 		dir, err := s.newLibrary(ctx, mixedLibrary[1:5])
 		if err != nil {
@@ -165,19 +165,28 @@ func (s settings) shrinkOnNodes(ctx context.Context, out *report) error {
 		if err != nil {
 			return err
 		}
-		run, err := s.shrink(ctx, []string{"MALLA_TOKEN=" + m.user.Token}, dir, "--server", m.URL(0))
+		var pids []int
+		for i := range nodes {
+			pids = append(pids, m.PID(i))
+		}
+		var run shrinkRun
+		cpu, err := cpuDuring(pids, func() (err error) {
+			run, err = s.shrink(ctx, []string{"MALLA_TOKEN=" + m.user.Token}, dir, "--server", m.URL(0))
+			return err
+		})
 		if err := errors.Join(err, m.Close()); err != nil {
 			return err
 		}
-		say("  %d nodes: %.1f s for %d films", nodes, run.seconds, run.total.Shrunk)
-		took = append(took, run.seconds)
+		say("  %d nodes: %.1f s and %.1f CPU seconds for %d films", nodes, run.seconds, cpu, run.total.Shrunk)
+		took, used = append(took, run.seconds), append(used, cpu)
 	}
 
 	gain := took[0] / took[1]
 	out.title("malla shrink on nodes of %g cores (%s): four of those films, single runs", s.cores, mesh.ThrottleKind())
 	out.table([][]string{
-		{"one node", "three nodes", "ratio", "limit", "verdict"},
-		{seconds(took[0]), seconds(took[1]), ratio(gain), ratio(least), out.atLeast(gain, least)},
+		{"", "one node", "three nodes", "ratio", "limit", "verdict"},
+		{"time", seconds(took[0]), seconds(took[1]), ratio(gain), ratio(least), out.atLeast(gain, least)},
+		{"  at equal CPU time", seconds(used[0]), seconds(used[1]), ratio(gain * used[1] / used[0]), "", ""},
 	})
 	return nil
 }
