@@ -156,6 +156,13 @@ film() {
     mv .film.mkv "$1"
 }
 
+# rip makes a film that is much larger than it needs to be.
+rip() {
+    mkdir -p "$(dirname "$1")"
+    ffmpeg -v error -f lavfi -i testsrc2=d=1:s=128x96:r=10 -preset ultrafast -qp 1 -g 1 "$1"
+    touch -t 202001010000 "$1"
+}
+
 # song makes songs that differ from all others.
 song() {
     for file; do

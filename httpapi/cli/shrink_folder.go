@@ -94,7 +94,8 @@ func (c ShrinkFolderCmd) Run(env *Env) (err error) {
 		return err
 	}
 	defer func() {
-		if err = errors.Join(err, shrinker.Close()); node.Stop != nil {
+		err = errors.Join(err, shrinker.Close())
+		if node.Stop != nil {
 			err = errors.Join(err, node.Stop(shrinker.Resumable() || env.ctx.Err() != nil))
 		}
 	}()
@@ -132,7 +133,8 @@ func (c ShrinkFolderCmd) options(env *Env) (opts shrink.Options, err error) {
 	}
 	if c.MinSaving != "" {
 		percent, err := strconv.Atoi(strings.TrimSpace(strings.TrimSuffix(c.MinSaving, "%")))
-		if terms.MinSaving = &percent; err != nil || percent < 0 || percent > 99 {
+		terms.MinSaving = &percent
+		if err != nil || percent < 0 || percent > 99 {
 			return opts, Usage("--min-saving %q: use a whole percentage from 0 to 99, such as 30", sanitize(c.MinSaving))
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"malla/node/originals"
 )
 
-// A hook runs the program of --after for each film, one after the other, while the work goes on.
+// A hook runs the program of --after for each film, one at a time, while the work continues.
 type hook struct {
 	program string // empty if there is none
 	report  *reporter
@@ -104,7 +104,8 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 	for _, line := range lines[:len(lines)-1] {
 		w.print(strings.TrimSuffix(line, "\r"))
 	}
-	if w.rest = lines[len(lines)-1]; len(w.rest) > longest {
+	w.rest = lines[len(lines)-1]
+	if len(w.rest) > longest {
 		w.flush()
 	}
 	return len(p), nil

@@ -76,7 +76,8 @@ func New(opts Options) (*Shrinker, error) {
 	}
 	s := &Shrinker{opts: opts, root: root, report: newReporter(opts.Output), trials: map[string]originals.Trial{}, held: map[string]error{}}
 	info, err := os.Stat(root)
-	if s.isFolder = err == nil && info.IsDir(); !s.isFolder {
+	s.isFolder = err == nil && info.IsDir()
+	if !s.isFolder {
 		info, err = os.Stat(filepath.Dir(root))
 	}
 	if err != nil {

@@ -156,7 +156,7 @@ func (r *reporter) spaceLines(keep time.Duration) (lines []string) {
 	return lines
 }
 
-// spaceAdvice says how to go on with a disk that is nearly full.
+// spaceAdvice says how to continue with a disk that is nearly full.
 func (s Summary) spaceAdvice(keep time.Duration) string {
 	switch {
 	case keep > 0:
