@@ -131,7 +131,9 @@ func (q *queue) attemptsAt(f *file) (n int) {
 func (q *queue) overtaken(p *place) *file {
 	for _, a := range q.running {
 		mayCheck := p == q.home || p == a.node
-		if a.at == p || a.ended || !mayCheck || q.attemptsAt(a.file) > 1 || time.Since(a.began) < headStart {
+		isElsewhere := a.at != p && !a.ended
+		hasHadItsChance := q.attemptsAt(a.file) <= 1 && time.Since(a.began) >= headStart
+		if !mayCheck || !isElsewhere || !hasHadItsChance {
 			continue
 		}
 
