@@ -41,6 +41,7 @@ type Config struct {
 	Progress Progress // nil: running jobs show no progress
 	// WaitsFor replaces Missing. It returns a function that tells why no node takes a task, for one answer.
 	WaitsFor   func(*state.View) func(*state.Job, *state.Task) string
+	IdleNodes  func() []api.IdleNode      // is cheap, and agrees with Mesh; nil: there are none
 	Missing    func(needs uint64) string  // tells users why no node takes a task with these needs, or returns ""; nil: unknown
 	AudioBytes func(*state.Job) int64     // guesses the size of the audio in a job's output; nil: it counts once it is encoded
 	Formats    []api.Format               // for GET /formats

@@ -90,6 +90,8 @@ type Job struct {
 	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
 	Flaws       []string  `json:"flaws,omitempty"`        // codes of the notes that say that the output is incomplete or damaged, such as ends_early
 
+	IdleNodes []IdleNode `json:"idle_nodes,omitempty"` // connected nodes without work, until the job ends
+
 	Proved    bool   `json:"proved,omitempty"`    // the output was compared with the input, and may replace it
 	Objection string `json:"objection,omitempty"` // why a completed job has kept no output to replace its input
 }

@@ -102,6 +102,8 @@ type NodeStatus struct {
 
 	Availability
 
+	Idle *Idle `json:"idle,omitempty"` // set if it has no work although the mesh is converting
+
 	ClockOff bool `json:"clock_off,omitempty"` // its clock differs too much from the leader's
 
 	Unreachable *Unreachable `json:"unreachable,omitempty"` // set if it runs, but other nodes cannot connect to it
