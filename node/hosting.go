@@ -36,7 +36,7 @@ func (n *Node) openHosting(api http.Handler) error {
 		Name: n.name, State: n.state, Propose: n.cluster.Propose, CatchUp: n.catchUp, Ready: n.Ready, Secrets: n.secrets, Audited: n.writeback.Log,
 		Now: n.cluster.Now, Worker: n.worker, Reserve: n.replica.Reserve, Builds: n.builds.Load, Processors: cmp.Or(n.cfg.Processors, cgroup.Processors()),
 		Scratch: filepath.Join(n.cfg.Data, "scratch", "helpers"), Addresses: n.hostURLs, LocalNetwork: n.cfg.localNetwork(),
-		Proxies: proxies, API: api, Logger: n.log,
+		Proxies: proxies, API: api, Idle: n.peers.idle.of, Logger: n.log,
 	}
 	if n.ffmpeg != nil {
 		cfg.Encoder = encode.New(n.ffmpeg)

@@ -152,11 +152,11 @@ var mayImport = map[string][]string{
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
 
 	// Convert-only nodes, and the side of their hosts. A helper needs state only for IDs and levels.
-	"node/helper/wire": {"node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
+	"node/helper/wire": {"httpapi/api", "node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "cluster/state", "cluster/transport"},
-	"node/helper": {"node/input", "node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
+	"node/helper": {"httpapi/api", "node/input", "node/helper/wire", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
 		"blobs", "cluster/joincode", "blobs/files", "cluster/state", "cluster/transport"},
-	"node/helper/host": {"node/input", "node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
+	"node/helper/host": {"httpapi/api", "node/input", "node/helper/wire", "node/convert/worker", "node/convert/encode", "node/convert/plan", "node/ffmpeg", "node/media",
 		"httpapi/auth", "cluster/joincode", "blobs/files", "cluster/state", "cluster/transport"},
 	// These are for tests.
 	"node/media/mediatest":                {"node/media"},

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"iter"
 	"log/slog"
 	"slices"
 	"sync"
@@ -36,6 +37,7 @@ type leader struct {
 	absentHelpers map[state.NodeID]bool                 // see [leader.markAway]
 	silent        atomic.Pointer[[]state.NodeID]        // nodes that did not answer the last poll for progress
 	ending        atomic.Pointer[map[state.TaskID]bool] // according to that poll; see [schedule.Reports.Ending]
+	timing        atomic.Pointer[schedule.Timing]       // likewise
 	clockWarnings rate.Sometimes                        // limits warnings about the clock
 	holdWarnings  rate.Sometimes                        // see [leader.holdOriginals]
 }
@@ -59,6 +61,7 @@ func (l *leader) lead(ctx context.Context) {
 	l.holdWarnings = rate.Sometimes{Interval: time.Hour}
 	l.silent.Store(nil)
 	l.ending.Store(nil)
+	l.timing.Store(nil)
 	var watch sync.WaitGroup
 	watch.Go(func() { l.watchProgress(ctx) })
 	defer watch.Wait()
@@ -91,32 +94,43 @@ func (l *leader) lead(ctx context.Context) {
 // assign plans and commits assignments for the waiting tasks. If more could be assigned than fits
 // in one log entry, the resulting state change triggers the next plan at once.
 func (l *leader) assign(ctx context.Context, view *state.View) {
-	waits := false
-	for range view.TasksWaiting() {
-		waits = true
-		break
-	}
-	if !waits {
+	waits := hasAny(view.TasksWaiting())
+	if !waits && !hasAny(view.TasksAssigned()) {
 		return
 	}
 	now := time.Now().UTC()
 	mesh := l.mesh()
 	plan := schedule.Plan(view, mesh, now)
-	if len(plan) == 0 {
-		l.proposeReleases(ctx, "pausing the conversions of rules for others", schedule.Preempt(view, mesh, now))
-	} else if l.propose(ctx, state.AssignTasks{Assignments: plan, At: now}) {
+	switch {
+	case len(plan) > 0 && l.propose(ctx, state.AssignTasks{Assignments: plan, At: now}):
 		l.turns.Record(view, plan, now)
+	case len(plan) == 0 && waits:
+		l.proposeReleases(ctx, "pausing the conversions of rules for others", schedule.Preempt(view, mesh, now))
 	}
+}
+
+func hasAny(tasks iter.Seq[*state.Task]) bool {
+	for range tasks {
+		return true
+	}
+	return false
 }
 
 // mesh returns the scheduler's description of the mesh.
 func (l *leader) mesh() schedule.Mesh {
 	nodes := l.peers.nodeInfos()
-	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns, BuildMask: ffmpeg.BuildMask}
+	m := meshOf(slices.Concat(nodes, l.peers.helperInfos()))
+	m.Local, m.Turns, m.Timing = l.locality(nodes), &l.turns, l.timing.Load()
 	if ending := l.ending.Load(); ending != nil {
 		m.Ending = *ending
 	}
-	for _, k := range slices.Concat(nodes, l.peers.helperInfos()) {
+	return m
+}
+
+// meshOf returns what every node knows of the scheduler's description of the mesh.
+func meshOf(nodes []nodeInfo) schedule.Mesh {
+	m := schedule.Mesh{BuildMask: ffmpeg.BuildMask, Cards: ffmpeg.CardBits()}
+	for _, k := range nodes {
 		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)
 		}

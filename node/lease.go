@@ -52,11 +52,13 @@ func (l *leader) proposeReleases(ctx context.Context, why string, all []state.Re
 	}
 }
 
-// releaseLevel returns the log level for releases. Those of paused and convert-only nodes are normal, and so is that a rule gives way.
+// releaseLevel returns the log level for releases. Those of paused, convert-only and slow nodes are normal, and so is that a rule gives way.
 func releaseLevel(view *state.View, all []state.Release) slog.Level {
 	for _, r := range all {
 		k, _ := view.Task(r.Task)
-		if n, _ := view.Worker(k.Node); !n.Paused && !n.ConvertOnly && (k.Priority != state.Idle || r.Cause != state.Moved) {
+		n, _ := view.Worker(k.AsAttempt(r.Attempt).Node)
+		givesWay := r.Reason == state.ReasonOvertaken || k.Priority == state.Idle && r.Cause == state.Moved
+		if !n.Paused && !n.ConvertOnly && !givesWay {
 			return slog.LevelWarn
 		}
 	}
@@ -83,7 +85,7 @@ func (l *leader) countReleased(c state.ReleaseTasks) {
 // How often nodes are polled for task progress. The interval grows with the number of nodes, so
 // that the cost to the leader stays constant.
 const (
-	pollEvery = 2 * time.Second
+	pollEvery = time.Second
 	pollCost  = 20 * time.Millisecond // share of the interval per node
 )
 
@@ -95,6 +97,7 @@ const maxConcurrentPolls = 32
 func (l *leader) watchProgress(ctx context.Context) {
 	var watch schedule.StallDetector
 	var relief schedule.Rebalancer
+	var timer schedule.Timer
 	pause := pollEvery
 	for {
 		if !retry.Sleep(ctx, min(pause, l.stallAfter/4)) {
@@ -110,8 +113,23 @@ func (l *leader) watchProgress(ctx context.Context) {
 		mesh := l.mesh()
 		mesh.Turns = nil // owned by the other loop, and not needed here
 		l.proposeReleases(ctx, "moving a task off a node that is low on memory", relief.Releases(view, mesh, now))
-		l.proposeReleases(ctx, "moving segments that take too long", schedule.Stragglers(view, mesh, watch.Fraction, now))
+		if mesh.Timing != nil || hasAny(view.TasksAssigned()) {
+			mesh.Timing = timer.Measure(view, mesh, heard, now)
+			l.useTiming(ctx, view, mesh, now)
+		}
 	}
+}
+
+// useTiming has the next plans use a new measurement, records the paces that have changed, and stops the attempts that are behind.
+func (l *leader) useTiming(ctx context.Context, view *state.View, mesh schedule.Mesh, now time.Time) {
+	l.timing.Store(mesh.Timing)
+	if !hasAny(view.TasksAssigned()) && view.CountJobs("", state.Running) == 0 {
+		defer l.timing.Store(nil) // an idle mesh measures nothing
+	}
+	if paces := mesh.Timing.Changes(view, now); len(paces) > 0 && view.Level() >= state.PreserveLevel {
+		l.propose(ctx, state.RecordPaces{Paces: paces, At: now.UTC()})
+	}
+	l.proposeReleases(ctx, "stopping tasks that another node does faster", schedule.Overtaken(view, mesh, now))
 }
 
 // pollProgress polls every node that has tasks, with limited concurrency. Nodes that do not answer in time
@@ -122,13 +140,13 @@ func (l *leader) pollProgress(ctx context.Context, view *state.View) schedule.Re
 	var mu sync.Mutex // guards heard and silent
 	var wg sync.WaitGroup
 	free := make(chan struct{}, maxConcurrentPolls)
-	last := state.NodeID("")
+	asked := map[state.NodeID]bool{}
 	for k := range view.TasksAssigned() {
 		node := k.Node
-		if node == last {
-			continue // tasks are sorted by node
+		if asked[node] {
+			continue
 		}
-		last = node
+		asked[node] = true
 		free <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-free }()

@@ -332,7 +332,7 @@ func (n *Node) openBlobs() error {
 	n.files = inplace.New(private)
 
 	n.peers = &peers{state: n.state, cluster: n.cluster, link: n.link, self: n.id}
-	n.peers.helpers.peers = n.peers
+	n.peers.helpers.peers, n.peers.idle.peers = n.peers, n.peers
 	n.replica, err = replica.New(replica.Config{
 		Self: string(n.id), Copies: n.cfg.Copies, Ack: n.cfg.Ack, Local: n.chunks, Cache: n.files.Overlay(cache), Peers: n.peers, Logger: n.log,
 		Referenced: func(yield func(blobs.Blob, blobs.Copies) bool) { n.state.View().Blobs()(yield) },
@@ -511,6 +511,7 @@ func (n *Node) openAPI() error {
 		Peers:          n.peers,
 		Progress:       n.peers,
 		WaitsFor:       n.peers.waitingReason,
+		IdleNodes:      n.peers.idle.all,
 		AudioBytes:     convert.GuessAudioBytes,
 		Formats:        known.Formats,
 		Purposes:       known.Purposes,

@@ -76,6 +76,7 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 		return schedule.Node{}, false
 	}
 	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds}
+	n.Pace = schedule.StoredPace(k.record, time.Now())
 	if k.helper {
 		n.Helper, n.Line, n.DiskFree = true, k.line, l.DiskFree
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster"
+	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
@@ -26,6 +26,7 @@ type peers struct {
 	self    state.NodeID
 	worker  *worker.Worker
 	helpers helperDirectory
+	idle    idleReasons
 }
 
 // Nodes implements [blobs.Peers]. Membership comes from the replicated state,
@@ -90,14 +91,14 @@ func (p *peers) makerEncoders() map[string]uint64 {
 	return all
 }
 
-// slots returns the number of task slots of each node that converts.
+// slots returns the number of task slots of each node that converts, and is fast enough to be worth shorter segments.
 func (p *peers) slots() []int {
-	var all []int
+	var nodes []schedule.Node
 	able := slices.DeleteFunc(p.workerInfos(), func(k nodeInfo) bool { return k.member.Load.Slots == 0 || !k.alive() })
 	for _, k := range preferring(able, nodeInfo.onDuty) {
-		all = append(all, k.member.Load.Slots)
+		nodes = append(nodes, schedule.Node{Slots: k.member.Load.Slots, Pace: schedule.StoredPace(k.record, time.Now())})
 	}
-	return all
+	return schedule.UsefulSlots(nodes)
 }
 
 // workers returns the nodes that can now be given tasks that need these encoders.
@@ -169,18 +170,26 @@ func (p *peers) Progress(ctx context.Context, tasks []state.Task) map[state.Task
 	all := map[state.TaskID]httpapi.TaskProgress{}
 	var wg sync.WaitGroup
 	for _, t := range tasks {
-		if t.State != state.Assigned || asked[t.Node] {
-			continue
+		if t.State == state.Assigned {
+			asked[t.Node] = true
 		}
-		asked[t.Node] = true
+		if t.IsDuplicated() {
+			asked[t.Duplicate.Node] = true
+		}
+	}
+	for node := range asked {
 		wg.Go(func() {
-			theirs, err := p.progressOf(ctx, t.Node)
+			theirs, err := p.progressOf(ctx, node)
 			if err != nil {
 				return // slow or down; its progress will show later
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			maps.Copy(all, theirs)
+			for id, progress := range theirs {
+				if other, twice := all[id]; !twice || progress.Fraction > other.Fraction {
+					all[id] = progress
+				}
+			}
 		})
 	}
 	wg.Wait()

@@ -32,6 +32,9 @@ func (n *Node) Nodes() []httpapi.NodeStatus {
 	for _, k := range n.peers.helperInfos() {
 		all = append(all, k.status())
 	}
+	for i := range all {
+		all[i].Idle = n.peers.idle.of(state.NodeID(all[i].ID))
+	}
 	return all
 }
 

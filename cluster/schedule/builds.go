@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"malla/cluster/state"
 )
@@ -14,10 +15,10 @@ type segmentGroup struct {
 	members bool // no helper may encode them
 }
 
-// barredFrom returns the nodes that must not encode a segment: those that its job avoids, and those with
+// barredFrom returns the nodes that must not encode a segment or a whole film: those that its job avoids, and those with
 // another build of the encoder. If any node could take the segment, one still can.
 func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
-	if k.Kind != state.Segment {
+	if k.Kind != state.Segment && (k.Kind != state.Convert || !slices.ContainsFunc(k.Tries, lacksFont)) {
 		return nil
 	}
 	group := segmentGroup{k.Job, l.refused}
@@ -31,8 +32,8 @@ func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	})
 	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
 	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
-	if p.buildMask != nil {
-		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs), l)
+	if p.mesh.BuildMask != nil && k.Kind == state.Segment {
+		allowed = p.withOneBuild(allowed, k, l)
 	}
 	if len(allowed) < len(able) {
 		barred = map[state.NodeID]bool{}
@@ -44,42 +45,122 @@ func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	return barred
 }
 
+func lacksFont(a state.Attempt) bool { return a.Reason == state.ReasonNoFont }
+
 // preferring returns the nodes that are good, or all if none is.
-func preferring(nodes []*candidate, good func(*candidate) bool) []*candidate {
+func preferring[T any](nodes []T, good func(T) bool) []T {
 	if !slices.ContainsFunc(nodes, good) {
 		return nodes
 	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(c *candidate) bool { return !good(c) })
+	return slices.DeleteFunc(slices.Clone(nodes), func(c T) bool { return !good(c) })
 }
 
-// withOneBuild returns the nodes with the build that has finished most of a job, unless it keeps failing a segment.
-// Before any has, it prefers the build that has begun, then the one with the most free slots.
-func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64, l loan) []*candidate {
-	slots := map[uint64]int{}
-	for _, c := range nodes {
-		slots[c.Builds&mask] += l.usableSlots(c)
-	}
-	if len(slots) < 2 {
+// shareFilms reports whether two nodes can encode segments of the same job.
+func (p *planner) shareFilms(a, b *candidate, k *state.Task) bool {
+	return p.mesh.BuildMask == nil || (a.Builds^b.Builds)&p.mesh.BuildMask(k.Needs) == 0
+}
+
+// A buildGroup has the nodes that can share a film.
+type buildGroup struct {
+	build    uint64
+	speed    float64   // in slots of the fastest node
+	unsure   float64   // how much of that comes from helpers that have not been measured
+	ahead    float64   // seconds of such a slot for the work that comes first
+	left     float64   // likewise for the segments of the film that the group has not done
+	member   bool      // it has one
+	measured bool      // the pace of one of its nodes is known
+	defeated bool      // it keeps failing a segment
+	finished bool      // it has finished a segment
+	latest   time.Time // when it has last begun one
+}
+
+// withOneBuild returns the nodes with the build that gets a film: that which would finish it first. A film with finished segments moves only if
+// its group is gone or fails, or if a group with a member would finish it sooner even from the start. Those segments stay until the assembly,
+// so a group that returns continues.
+func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*candidate {
+	const sooner = 0.9
+	mask := p.mesh.BuildMask(k.Needs)
+	if !slices.ContainsFunc(nodes, func(c *candidate) bool { return c.Builds&mask != nodes[0].Builds&mask }) {
 		return nodes
 	}
-	finished, failed, begun := map[uint64]float64{}, map[uint64]int{}, map[uint64]int{}
-	for k := range p.view.TasksOf(job) {
-		if k.Kind != state.Segment {
-			continue
-		}
-		if c := p.byID[k.Node]; c != nil && k.State == state.Finished {
-			finished[c.Builds&mask] += cost(k)
-		} else if c != nil {
-			begun[c.Builds&mask]++
-		}
-		for _, a := range k.Tries {
-			if c := p.byID[a.Node]; c != nil && k.Defeated(a.Node) {
-				failed[c.Builds&mask] = 1
-			}
+	groups := p.buildGroups(preferring(nodes, func(c *candidate) bool { return c.canRun(k.Needs) && c.hasDisk(l) }), k, l, mask)
+	groups = preferring(groups, func(g *buildGroup) bool { return !g.defeated })
+	ends := cautiousEnds(groups)
+	holder := slices.MaxFunc(preferring(groups, func(g *buildGroup) bool { return g.finished }), func(a, b *buildGroup) int {
+		return cmp.Or(a.latest.Compare(b.latest), cmp.Compare(ends(b), ends(a)))
+	})
+	best := holder
+	for _, g := range groups {
+		if g.mayTakeFrom(holder) && ends(g) < sooner*ends(best) {
+			best = g
 		}
 	}
-	best := slices.MaxFunc(slices.Collect(maps.Keys(slots)), func(a, b uint64) int {
-		return cmp.Or(failed[b]-failed[a], cmp.Compare(finished[a], finished[b]), begun[a]-begun[b], slots[a]-slots[b], cmp.Compare(a, b))
-	})
-	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best })
+	p.queued[best.build] += best.left
+	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best.build })
+}
+
+// mayTakeFrom reports whether a group may take a film from the one that has begun it.
+func (g *buildGroup) mayTakeFrom(holder *buildGroup) bool {
+	return g.finished || g.measured && holder.measured && (g.member || !holder.finished)
+}
+
+// cautiousEnds returns a function for when a group would finish a film. Helpers may leave and take their work with them. So if a member would
+// idle, they must be clearly faster, and those that have not been measured count little.
+func cautiousEnds(groups []*buildGroup) func(*buildGroup) float64 {
+	const risk, doubt = 1.25, 0.75
+	memberIdles := slices.ContainsFunc(groups, func(g *buildGroup) bool { return g.member && (g.ahead < g.left/2 || !g.latest.IsZero()) })
+	return func(g *buildGroup) float64 {
+		if g.member || g.finished || !memberIdles {
+			return (g.ahead + g.left) / g.speed
+		}
+		return risk * (g.ahead + g.left) / (g.speed - doubt*g.unsure)
+	}
+}
+
+// buildGroups returns the groups of these nodes for the job of a segment.
+func (p *planner) buildGroups(nodes []*candidate, k *state.Task, l loan, mask uint64) []*buildGroup {
+	byBuild := map[uint64]*buildGroup{}
+	for _, c := range nodes {
+		build := c.Builds & mask
+		if byBuild[build] == nil {
+			byBuild[build] = &buildGroup{build: build, ahead: p.queued[build]}
+		}
+		byBuild[build].add(c, p.throughput(c, k, l), p.secondsTaken(c))
+	}
+	groupOf := func(id state.NodeID) *buildGroup {
+		if c := p.byID[id]; c != nil && byBuild[c.Builds&mask] != nil {
+			return byBuild[c.Builds&mask]
+		}
+		return &buildGroup{}
+	}
+	whole := 0.0
+	for other := range p.view.TasksOf(k.Job) {
+		if other.Kind != state.Segment {
+			continue
+		}
+		whole += p.fastestSeconds(other)
+		if g := groupOf(other.Node); other.State == state.Finished || other.State == state.Assigned {
+			g.left, g.finished = g.left-p.fastestSeconds(other), g.finished || other.State == state.Finished
+			if other.AssignedAt.After(g.latest) {
+				g.latest = other.AssignedAt
+			}
+		}
+		for _, a := range other.Tries {
+			g := groupOf(a.Node)
+			g.defeated = g.defeated || other.Defeated(a.Node)
+		}
+	}
+	groups := slices.SortedFunc(maps.Values(byBuild), func(a, b *buildGroup) int { return cmp.Compare(b.build, a.build) })
+	for _, g := range groups {
+		g.left += whole
+	}
+	return groups
+}
+
+// add accounts for a node of the group.
+func (g *buildGroup) add(c *candidate, speed, taken float64) {
+	g.speed, g.ahead, g.member = g.speed+speed, g.ahead+speed*taken/float64(c.Slots), g.member || !c.Helper
+	if g.measured = g.measured || c.measured; c.Helper && !c.measured {
+		g.unsure += speed
+	}
 }

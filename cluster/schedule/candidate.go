@@ -35,6 +35,12 @@ type candidate struct {
 	promised      float64                        // bytes that its tasks are expected to need at their peak
 	score         float64                        // base score in the queue being filled
 	heapIndex     int                            // index in the heap, or -1
+
+	running  [len(state.TaskQueues)][]*state.Task // assigned before this plan
+	measured bool                                 // its Pace is no guess
+	slowness float64                              // its Pace, divided by that of the fastest node
+	free     []float64                            // see [planner.slotsFree]; nil until it is needed
+	lineBusy float64                              // seconds until a helper has fetched the inputs of its tasks
 }
 
 // accepts reports whether the node accepts another task in that queue.
@@ -46,7 +52,7 @@ func (c *candidate) accepts(lane state.TaskQueue) bool {
 	if n < c.Slots || lane == state.LongQueue && n < c.Slots+min(c.ending, c.Slots) {
 		return true
 	}
-	return lane == state.QuickQueue && n < aheadTasks*c.Slots && c.queuedSeconds[lane] < aheadSeconds*float64(c.Slots)
+	return lane == state.QuickQueue && n < aheadTasks*c.Slots && c.queuedSeconds[lane]*c.slowness < aheadSeconds*float64(c.Slots)
 }
 
 // canRun reports whether the node can run tasks with these needs at all.
@@ -113,7 +119,7 @@ func (c *candidate) updateScore(lane state.TaskQueue) {
 	// counted.
 	c.score = memoryWeight*(1-c.Memory) - otherLoadWeight*max(0, c.CPU-min(1, own)) - otherQueuesWeight*min(1, beside)
 	if lane == state.QuickQueue {
-		c.score -= c.queuedSeconds[lane] / slots
+		c.score -= c.queuedSeconds[lane] * c.slowness / slots
 	} else {
 		c.score += 1 - float64(c.tasks[lane])/slots
 	}

@@ -95,7 +95,7 @@ type waitingUser struct {
 func (p *planner) waitingUsers(priority state.Priority, lane state.TaskQueue) userHeap {
 	var all userHeap
 	for k := range p.view.FirstWaiting(priority, lane) {
-		all = append(all, waitingUser{view: p.view, head: k, busy: p.busy[lane][k.Owner], used: p.turns.of(k.Owner)})
+		all = append(all, waitingUser{view: p.view, head: k, busy: p.busy[lane][k.Owner], used: p.mesh.Turns.of(k.Owner)})
 	}
 	heap.Init(&all)
 	return all
@@ -126,6 +126,12 @@ func (t *waitingUser) miss() {
 	if t.head != nil && t.head.Job != job {
 		t.inJob = 0
 	}
+}
+
+// leave advances past a task that is left to a busy node. The job's later tasks may suit a free one.
+func (t *waitingUser) leave() {
+	t.inJob = 0
+	t.miss()
 }
 
 // skipJob advances past a job that no node can run. That is no miss, or enough of them would block

@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"cmp"
 	"slices"
 
 	"malla/cluster/state"
@@ -52,99 +51,30 @@ func mayInvolveHelpers(job *state.Job, v *state.View) bool {
 // A loan says whether and at what price a task can go to a helper.
 type loan struct {
 	refused bool
-	bytes   float64 // of input that it would fetch
-	cost    float64 // CPU seconds
-	slots   int     // of the members that could run it instead
+	bytes   float64 // of input that it would fetch for this task alone
+	head    float64 // and once for all tasks of the job
 }
 
-// loanOf is called before the nodes that a segment is barred from are known; see [planner.countMembers].
 func (p *planner) loanOf(k *state.Task) loan {
 	if len(p.members) == len(p.nodes) {
 		return loan{}
 	}
 	job, _ := p.view.Job(k.Job)
 	if MayLend(&job, k, p.view) {
-		return loan{bytes: p.inputBytes(&job, k), cost: cost(k)}
+		return loan{bytes: max(1, p.inputBytes(&job, k)), head: float64(k.Head)}
 	}
 	converts := slices.ContainsFunc(p.members, func(c *candidate) bool { return c.Slots > 0 && c.hasEncoders(k.Needs) })
-	return loan{refused: converts || !MayRunOnHost(&job, k, p.view), cost: cost(k)}
+	return loan{refused: converts || !MayRunOnHost(&job, k, p.view)}
 }
 
-// countMembers completes the loan of a rule.
-func (p *planner) countMembers(r *rule, n need) {
-	for _, c := range p.members {
-		if r.loan.bytes > 0 && p.willServe(c, rule{barred: r.barred, failed: r.failed}, n) {
-			r.loan.slots += c.Slots
-		}
-	}
+// hasDisk reports whether a node has the space for the input of a task, and for its output.
+func (c *candidate) hasDisk(l loan) bool {
+	return !c.Helper || c.DiskFree == 0 || 2*(l.bytes+l.head) <= float64(c.DiskFree)
 }
 
-// inputBytes returns how much of its input a task reads.
-func (p *planner) inputBytes(job *state.Job, k *state.Task) float64 {
-	const margins = 3 << 20 // around a segment
-	size := float64(job.Input.Content.Blob.Size)
-	if k.Kind == state.Convert {
-		return size
-	}
-	frames, known := p.frames[job.ID]
-	if !known {
-		for other := range p.view.TasksOf(job.ID) {
-			if other.Kind != state.AudioPiece {
-				frames = max(frames, other.To)
-			}
-		}
-		p.frames[job.ID] = frames
-	}
-	share := size * float64(k.To-k.From) / float64(max(1, frames))
-	if size <= smallInput { // the helper keeps it for the other segments
-		return share
-	}
-	return share + margins
-}
-
-// transferSeconds returns how long a helper's line needs for a task alone.
-func (l loan) transferSeconds(c *candidate) float64 {
-	if !c.Helper || c.Line <= 0 {
-		return 0
-	}
-	return l.bytes / c.Line
-}
-
-// usableSlots returns how many such tasks a node can work on at once. A slow line keeps only some slots busy.
-func (l loan) usableSlots(c *candidate) int {
-	free := max(0, c.Slots-c.tasks[state.LongQueue])
-	if seconds := l.transferSeconds(c); seconds > 0 {
-		return int(min(float64(free), l.cost/seconds))
-	}
-	return free
-}
-
-// savesTime reports whether a task should go to a helper: its transfer must be negligible, or be over before the
-// members would get to the task. The helper's other tasks share its line.
-func (p *planner) savesTime(c *candidate, l loan) bool {
-	const negligible, diskFactor = 0.1, 2
-	if c.DiskFree > 0 && diskFactor*l.bytes > float64(c.DiskFree) {
-		return false
-	}
-	if p.lane == state.LongQueue && c.tasks[p.lane] >= c.Slots && !p.hasTwice(l.cost) { // the last tasks go to whoever is free first
-		return false
-	}
-	sharing := 1
-	for _, tasks := range c.tasks {
-		sharing += tasks
-	}
-	seconds := l.transferSeconds(c) * float64(sharing)
-	if l.slots == 0 || seconds <= negligible*l.cost {
-		return true
-	}
-	b := p.backlog()
-	return seconds <= (b.seconds-l.cost)/float64(l.slots+b.lent-c.tasks[p.lane])
-}
-
-// hasTwice reports whether twice so many CPU seconds wait in the queue that is being filled.
-func (p *planner) hasTwice(seconds float64) bool {
-	p.backlog()
-	return p.waiting-p.placed >= 2*seconds
+// isTooEarly reports whether a helper should not get a task in advance, because the last ones go to whoever is free first.
+func (p *planner) isTooEarly(c *candidate, k *state.Task) bool {
+	return p.lane == state.LongQueue && c.tasks[p.lane] >= c.Slots && (k.State == state.Assigned || p.backlog() < 2*p.fastestSeconds(k))
 }
 
 // Ending returns the tasks that are almost done. A helper gets its next task then, and starts it while its host checks
@@ -162,36 +92,8 @@ func (r Reports) Ending() map[state.TaskID]bool {
 	return ending
 }
 
-// A backlog is the work in one queue that the members have yet to do.
-type backlog struct {
-	seconds float64 // of CPU time
-	lent    int     // tasks on helpers, each of which stands for a slot that will take more
-}
-
-// backlog returns that of the queue that is being filled. It looks at a limited number of tasks.
-func (p *planner) backlog() (b backlog) {
-	if p.waiting < 0 {
-		p.waiting = 0
-		seen := 0
-		for k := range p.view.TasksWaiting() {
-			if k.Queue() == p.lane {
-				p.waiting += cost(k)
-			}
-			if seen++; seen == 4*MaxAssignments {
-				break
-			}
-		}
-	}
-	b.seconds = max(0, p.waiting-p.placed)
-	for _, c := range p.members {
-		b.seconds += c.queuedSeconds[p.lane] / 2 // half is done, on average
-	}
-	b.lent = p.lent[p.lane]
-	return b
-}
-
 // helperPenalty lowers the score of a helper, so that a member gets a task if both are equally free.
-func (l loan) helperPenalty(c *candidate) float64 {
+func helperPenalty(transfer float64, k *state.Task) float64 {
 	const checking = 0.05
-	return checking + min(1, l.transferSeconds(c)/cmp.Or(l.cost, minCost))
+	return checking + min(1, transfer/cost(k))
 }

@@ -1,8 +1,10 @@
 package schedule
 
 import (
+	"cmp"
 	"container/heap"
 	"slices"
+	"sync"
 	"time"
 
 	"malla/cluster/state"
@@ -30,8 +32,7 @@ type need struct {
 type planner struct {
 	view  *state.View
 	now   time.Time
-	local LocalityFunc
-	turns *Usage
+	mesh  Mesh
 	nodes []*candidate
 	byID  map[state.NodeID]*candidate
 	busy  [len(state.TaskQueues)]map[state.UserID]float64 // per queue: user -> weight of the tasks in progress
@@ -48,23 +49,26 @@ type planner struct {
 	capable map[uint64]int     // needs -> number of capable nodes that are not excluded
 	shares  map[state.JobID][]Share
 
-	buildMask func(needs uint64) uint64
-	barred    map[segmentGroup]map[state.NodeID]bool
+	timing  *Timing
+	fastest float64 // the smallest pace
+	uneven  bool    // some node is slower than others, or may have a slow line
 
-	members []*candidate               // the nodes that are no helpers
-	frames  map[state.JobID]int        // see [planner.inputBytes]
-	lent    [len(state.TaskQueues)]int // tasks on helpers
-	waiting float64                    // CPU seconds in the queue being filled; negative until they are needed
-	placed  float64                    // how many of them this plan has assigned
+	queued map[uint64]float64 // build -> seconds of a slot for the films that this plan has left to it
+	barred map[segmentGroup]map[state.NodeID]bool
+
+	members []*candidate          // the nodes that are no helpers
+	films   map[state.JobID]*film // see [planner.filmOf]
+	waiting float64               // see [planner.backlog]; negative until it is needed
+	placed  float64               // how much of that this plan has assigned
 }
 
 // newPlanner takes the tasks in progress from the replicated state, because the nodes' own reports
 // are older than the last plan. It ignores all tasks below the priority lowest.
 func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *planner {
 	p := &planner{
-		view: v, now: now, lowest: lowest, local: m.Local, turns: m.Turns, byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
+		view: v, now: now, lowest: lowest, mesh: m, timing: cmp.Or(m.Timing, &Timing{}), byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
 		memory: map[string]float64{}, capable: map[uint64]int{}, shares: map[state.JobID][]Share{},
-		buildMask: m.BuildMask, barred: map[segmentGroup]map[state.NodeID]bool{}, frames: map[state.JobID]int{},
+		queued: map[uint64]float64{}, barred: map[segmentGroup]map[state.NodeID]bool{}, films: map[state.JobID]*film{},
 	}
 	for _, n := range m.Nodes {
 		c := &candidate{Node: n, heapIndex: -1}
@@ -84,6 +88,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 	for lane := range p.busy {
 		p.busy[lane] = map[state.UserID]float64{}
 	}
+	p.setPaces()
 	for k := range v.TasksAssigned() {
 		if k.Priority < lowest || followsUpload(v, k) {
 			continue
@@ -94,7 +99,8 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 			if now.Sub(k.AssignedAt) < reportDelay {
 				memory = p.memoryOf(k)
 			}
-			if p.add(c, k, memory); c.Helper && k.Kind == state.Segment && m.Ending[k.ID] {
+			c.running[k.Queue()] = append(c.running[k.Queue()], k)
+			if c.add(k, memory); c.Helper && k.Kind == state.Segment && m.Ending[k.ID] {
 				c.ending++
 			}
 		}
@@ -107,7 +113,7 @@ func (p *planner) buildHeap(lane state.TaskQueue) {
 	p.lane, p.heap, p.unplaceable = lane, nodeHeap{}, map[need]bool{}
 	p.waiting, p.placed = -1, 0
 	for _, c := range p.nodes {
-		c.heapIndex = -1
+		c.heapIndex, c.free = -1, nil
 		if c.accepts(lane) {
 			c.updateScore(lane)
 			p.heap.Push(c)
@@ -131,43 +137,54 @@ func (p *planner) memoryOf(k *state.Task) float64 {
 	return m
 }
 
-// place returns the best node that accepts the task, or nil.
-func (p *planner) place(k *state.Task) *candidate {
-	loan := p.loanOf(k)
-	need := need{k.Needs, p.memoryOf(k), loan.refused}
+// place returns the offer of the best node that accepts the task. If only slow nodes do, it returns that of a faster one, which is
+// not free. If none does, the offer has no node.
+func (p *planner) place(k *state.Task) (_ offer, free bool) {
+	r, n := p.rule(k)
+	return p.choose(k, r, n)
+}
+
+func (p *planner) choose(k *state.Task, rule rule, need need) (_ offer, free bool) {
 	if p.unplaceable[need] {
-		return nil
+		return offer{}, false
 	}
-	rule := p.rule(k, loan, need)
 	if c := p.receiverOf(k, rule); c != nil {
-		return c
-	}
-	var best *candidate
-	var most float64
-	consider := func(c *candidate, share float64) {
-		score, fits := p.score(c, rule, need)
-		score += localWeight * share
-		if fits && (best == nil || score > most || score == most && c.ID < best.ID) {
-			best, most = c, score
-		}
+		return offer{node: c}, true
 	}
 	shares := p.sharesOf(k)
 	if k.Kind == state.Assembly {
 		shares = p.segmentShares(k.Job, shares)
 	}
 	shares = p.preferData(k, shares, rule, need)
-	staysNear := slices.ContainsFunc(shares, func(s Share) bool { return s.Near && p.willServe(p.byID[s.Node], rule, need) })
+	if slices.ContainsFunc(shares, func(s Share) bool { return s.Near && p.willServe(p.byID[s.Node], rule, need) }) {
+		rule.near = map[state.NodeID]bool{}
+		for _, s := range shares {
+			rule.near[s.Node] = s.Near
+		}
+	}
+	offers := sync.OnceValue(func() bestOffers { return p.bestOffers(k, rule, need) })
+	var best *candidate
+	var most float64
+	tooSlow := false
+	consider := func(c *candidate, share float64) {
+		score, fits := p.score(c, k, rule, need)
+		score += localWeight * share
+		switch {
+		case !fits:
+		case p.uneven && offers().beat(p.offerOf(c, k, rule.loan)):
+			tooSlow = true
+		case best == nil || score > most || score == most && c.ID < best.ID:
+			best, most = c, score
+		}
+	}
 	for _, s := range shares {
-		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 && (s.Near || !staysNear) {
+		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 && (s.Near || rule.near == nil) {
 			consider(c, s.Share)
 		}
 	}
-	if staysNear {
-		return best
-	}
 	// The remaining nodes get no bonus, so the search can stop once the best of them is no better.
 	var popped []*candidate
-	for len(p.heap.nodes) > 0 && (best == nil || p.heap.nodes[0].score > most && len(popped) < maxExamined) {
+	for rule.near == nil && len(p.heap.nodes) > 0 && (best == nil || p.heap.nodes[0].score > most && len(popped) < maxExamined) {
 		c := heap.Pop(&p.heap).(*candidate)
 		popped = append(popped, c)
 		consider(c, 0)
@@ -175,10 +192,15 @@ func (p *planner) place(k *state.Task) *candidate {
 	for _, c := range popped {
 		heap.Push(&p.heap, c)
 	}
-	if best == nil && !rule.strict && len(rule.barred) == 0 && loan.bytes == 0 {
+	switch {
+	case best != nil:
+		return p.offerOf(best, k, rule.loan), true
+	case tooSlow:
+		return offers().first, false
+	case rule.near == nil && !rule.strict && len(rule.barred) == 0 && rule.loan.bytes == 0:
 		p.unplaceable[need] = true
 	}
-	return best
+	return offer{}, false
 }
 
 // willServe reports whether a node is worth waiting for: it can run the task once it has a free slot.
@@ -187,31 +209,28 @@ func (p *planner) willServe(c *candidate, r rule, n need) bool {
 		!r.barred[c.ID] && !slices.Contains(r.failed, c.ID) && !slices.Contains(r.moved, c.ID)
 }
 
-// assign assigns a task to a node.
-func (p *planner) assign(c *candidate, k *state.Task) {
+// assign assigns a task to the node of an offer.
+func (p *planner) assign(o offer, k *state.Task) {
 	if followsUpload(p.view, k) {
 		return
 	}
-	p.add(c, k, p.memoryOf(k))
-	p.placed += cost(k)
-	p.heap.update(c, p.lane)
-}
-
-func (p *planner) add(c *candidate, k *state.Task, memory float64) {
-	if c.add(k, memory); c.Helper {
-		p.lent[k.Queue()]++
+	o.accept()
+	o.node.add(k, p.memoryOf(k))
+	p.heap.update(o.node, p.lane)
+	if f := p.films[k.Job]; f != nil && k.Kind == state.Segment {
+		f.begunOn[o.node.ID] = true
 	}
 }
 
 // sharesOf returns the nodes that store the task's input. The result is cached per job.
 func (p *planner) sharesOf(k *state.Task) []Share {
-	if p.local == nil {
+	if p.mesh.Local == nil {
 		return nil
 	}
 	shares, known := p.shares[k.Job]
 	if !known {
 		if j, ok := p.view.Job(k.Job); ok {
-			shares = p.local(j.Input)
+			shares = p.mesh.Local(j.Input)
 		}
 		p.shares[k.Job] = shares
 	}
@@ -240,6 +259,7 @@ func (p *planner) segmentShares(job state.JobID, input []Share) (shares []Share)
 // A rule restricts the nodes that a task may go to.
 type rule struct {
 	barred        map[state.NodeID]bool // see [planner.barredFrom]
+	near          map[state.NodeID]bool // if not nil, it waits for these
 	failed        []state.NodeID        // nodes where it failed
 	moved         []state.NodeID        // nodes that it was moved off
 	strict        bool                  // never use the nodes where it failed
@@ -247,22 +267,25 @@ type rule struct {
 	loan          loan
 }
 
-func (p *planner) rule(k *state.Task, l loan, n need) rule {
+// rule returns what a task requires of a node.
+func (p *planner) rule(k *state.Task) (rule, need) {
+	l := p.loanOf(k)
+	n := need{k.Needs, p.memoryOf(k), l.refused}
 	r := rule{allowExcluded: p.countCapable(k.Needs) == 0, barred: p.barredFrom(k, l), loan: l}
 	if l.refused {
 		r.allowExcluded = !slices.ContainsFunc(p.members, func(c *candidate) bool { return !c.excluded && c.canRun(k.Needs) })
 	}
 	for _, a := range k.Tries {
 		switch {
-		case a.Cause == state.Moved && a.Reason == state.AwaitedUpload:
+		case a.Cause == state.Moved && (a.Reason == state.AwaitedUpload || a.Reason == state.ReasonOvertaken):
 		case a.Cause == state.Moved:
 			r.moved = append(r.moved, a.Node)
 		case !slices.Contains(r.failed, a.Node):
 			r.failed = append(r.failed, a.Node)
 		}
 	}
-	if p.countMembers(&r, n); len(k.Tries) == 0 {
-		return r
+	if len(k.Tries) == 0 {
+		return r, n
 	}
 	wait := retryElsewhereFor
 	if k.Kind != state.Convert && slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.Cause != state.Moved && a.Cause != state.Lost }) {
@@ -272,7 +295,7 @@ func (p *planner) rule(k *state.Task, l loan, n need) rule {
 		return p.willServe(c, rule{barred: r.barred, failed: r.failed}, n)
 	})
 	r.strict = r.strict || p.now.Sub(k.NotBefore) < wait && p.savesLastAttempt(k, r.failed)
-	return r
+	return r, n
 }
 
 // savesLastAttempt reports whether a part of a film has one attempt left, and a node that has finished other
@@ -313,16 +336,16 @@ func (p *planner) countCapable(needs uint64) int {
 }
 
 // score returns a node's score for a task, and whether the node may run it.
-func (p *planner) score(c *candidate, r rule, n need) (float64, bool) {
+func (p *planner) score(c *candidate, k *state.Task, r rule, n need) (float64, bool) {
 	if !c.canRun(n.encoders) || r.barred[c.ID] || c.excluded && !r.allowExcluded {
 		return 0, false
 	}
 	s := c.score
 	if c.Helper {
-		if n.member || !p.savesTime(c, r.loan) {
+		if n.member || !c.hasDisk(r.loan) || p.isTooEarly(c, k) {
 			return 0, false
 		}
-		s -= r.loan.helperPenalty(c)
+		s -= helperPenalty(p.transferSeconds(c, k, r.loan), k)
 	}
 	if !c.hasMemory(n.memory) {
 		if !p.mayOvercommit(c, n) {

@@ -21,6 +21,9 @@ func Preempt(v *state.View, m Mesh, now time.Time) (all []state.Release) {
 	}
 	slices.SortStableFunc(idle, func(a, b *state.Task) int { return b.AssignedAt.Compare(a.AssignedAt) })
 	for _, a := range newPlanner(v, m, now, state.Low).fillAll() {
+		if a.Beside != 0 {
+			continue
+		}
 		urgent, _ := v.Task(a.Task)
 		if i := slices.IndexFunc(idle, func(k *state.Task) bool { return k.Node == a.Node && k.Queue() == urgent.Queue() }); i >= 0 {
 			all = append(all, state.Release{

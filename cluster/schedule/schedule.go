@@ -17,6 +17,11 @@
 // then the user with the least recent usage ([Usage]). A user's oldest job goes first, in task
 // order. Tasks that are not due or fit nowhere are skipped. Only the tasks of rules lose their slot to others:
 // see [Preempt].
+//
+// # Unequal nodes
+//
+// A [Timer] learns the pace of each node from progress reports. A node gets no task that a clearly faster one would finish sooner.
+// A task that would end after all other work runs on a second node too, and the first result counts. [Idle] says why a node has no work.
 package schedule
 
 import (
@@ -35,6 +40,7 @@ type Node struct {
 	MemoryFree uint64  // bytes; 0 if unknown
 	Encoders   uint64  // bit set as in [state.Task.Needs]; 0 if unknown, which counts as all
 	Builds     uint64  // see [Mesh]
+	Pace       float64 // see [StoredPace]
 
 	Helper   bool    // it is no member; see [MayLend]
 	Line     float64 // of a helper: bytes of input a second, including the time to return the output; 0 if unknown
@@ -58,6 +64,8 @@ type Mesh struct {
 	Turns *Usage       // nil: recent usage is ignored
 
 	Ending map[state.TaskID]bool // see [Reports.Ending]
+	Timing *Timing               // nil: nothing has been measured, and no task is duplicated
+	Cards  uint64                // the encoders whose speed is not that of the processor
 
 	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs. It may be nil.
 	BuildMask func(needs uint64) uint64
@@ -87,11 +95,12 @@ func (p *planner) fillAll() []state.Assignment {
 
 // fill assigns up to most tasks of one queue.
 func (p *planner) fill(lane state.TaskQueue, most int) {
-	if !p.hasWaiting(lane) {
+	if !p.hasWaiting(lane) && len(p.busy[lane]) == 0 {
 		return // avoids sorting the nodes
 	}
 	p.buildHeap(lane)
 	most += len(p.plan)
+	p.duplicateLate(most)
 	for priority := state.High; priority >= p.lowest; priority-- {
 		if len(p.heap.nodes) == 0 {
 			return
@@ -99,13 +108,18 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 		turns := p.waitingUsers(priority, lane)
 		for len(turns) > 0 && len(p.heap.nodes) > 0 && len(p.plan) < most {
 			t := &turns[0]
-			if c := p.placeDue(t.head); c != nil {
-				p.assign(c, t.head)
-				p.plan = append(p.plan, state.Assignment{Task: t.head.ID, Node: c.ID})
+			switch o, free := p.placeDue(t.head); {
+			case free:
+				p.assign(o, t.head)
+				p.placed += p.fastestSeconds(t.head)
+				p.plan = append(p.plan, state.Assignment{Task: t.head.ID, Node: o.node.ID})
 				t.took()
-			} else if t.head.Needs != 0 && p.lacksEncoders(t.head.Needs) {
+			case o.node != nil:
+				o.accept()
+				t.leave()
+			case t.head.Needs != 0 && p.lacksEncoders(t.head.Needs):
 				t.skipJob()
-			} else {
+			default:
 				t.miss()
 			}
 			if t.head != nil {
@@ -115,6 +129,7 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 			}
 		}
 	}
+	p.compareBuilds()
 }
 
 // hasWaiting reports whether any task is waiting in that queue.
@@ -127,9 +142,9 @@ func (p *planner) hasWaiting(lane state.TaskQueue) bool {
 	return false
 }
 
-func (p *planner) placeDue(k *state.Task) *candidate {
+func (p *planner) placeDue(k *state.Task) (_ offer, free bool) {
 	if !p.due(k) {
-		return nil
+		return offer{}, false
 	}
 	return p.place(k)
 }

@@ -5,6 +5,7 @@ import (
 	"container/heap"
 	"fmt"
 	"hash/fnv"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -25,14 +26,21 @@ const (
 // and events in the order of a clock of its own.
 type simulation struct {
 	*mesh
-	nodes    []*simNode
-	turns    Usage
-	events   events
-	planned  bool // a plan is on its way
-	began    map[state.TaskID]time.Time
-	lost     time.Duration // of encoding that was thrown away
-	inHand   int           // tasks that a dead node had begun
-	released []state.Release
+	nodes   []*simNode
+	turns   Usage
+	events  events
+	planned bool // a plan is on its way
+	began   map[state.TaskID]time.Time
+	inHand  int // tasks that a dead node had begun
+
+	timer     Timer
+	timing    *Timing
+	ending    map[state.TaskID]bool
+	pollEvery time.Duration
+	bias      float64 // by which all costs are wrong; 0: none
+	lookahead float64 // see [simNode.progress]
+
+	duplicates, redone int
 }
 
 // simNode is a node that keeps to the worker's part of the lanes.
@@ -40,25 +48,28 @@ type simNode struct {
 	Node
 	slow    float64 // takes so many times as long
 	dead    bool
-	running map[state.TaskID]*simTask
-	queue   []*simTask // quick ones that have not begun
+	known   bool // the leader has noticed its death
+	running []*simTask
+	queue   []*simTask // that wait for a slot
+	at      time.Time  // up to which its tasks have advanced
+	changes int        // tells outdated events
 }
 
 type simTask struct {
-	id      state.TaskID
-	attempt int
-	lane    state.TaskQueue
-	began   time.Time
-	takes   time.Duration
+	state.Task
+	began      time.Time
+	work, done float64 // seconds of a slot
+	fetch      float64 // bytes that have yet to arrive
 }
 
 func newSimulation(t testing.TB, nodes, slots int) *simulation {
-	s := &simulation{mesh: newMesh(t), began: map[state.TaskID]time.Time{}}
+	s := &simulation{mesh: newMesh(t), began: map[state.TaskID]time.Time{}, pollEvery: 5 * time.Second}
 	for i := range nodes {
 		id := fmt.Sprintf("n%02d", i)
-		s.do(state.RegisterNode{ID: state.NodeID(id), Name: id, At: now})
-		s.nodes = append(s.nodes, &simNode{Node: Node{ID: state.NodeID(id), Slots: slots}, slow: 1, running: map[state.TaskID]*simTask{}})
+		s.do(state.RegisterNode{ID: state.NodeID(id), Name: id, Level: state.Level, At: now})
+		s.nodes = append(s.nodes, &simNode{Node: Node{ID: state.NodeID(id), Slots: slots}, slow: 1})
 	}
+	s.do(state.RaiseLevel{To: state.Level})
 	return s
 }
 
@@ -91,7 +102,7 @@ func (s *simulation) after(d time.Duration, do func()) {
 // how long that took on the mesh's clock.
 func (s *simulation) run(most time.Duration) time.Duration {
 	s.change()
-	s.after(tickOfWatch, s.watch)
+	s.after(s.pollEvery, s.watch)
 	for len(s.events) > 0 {
 		e := heap.Pop(&s.events).(event)
 		if e.at.Sub(now) > most {
@@ -106,8 +117,6 @@ func (s *simulation) run(most time.Duration) time.Duration {
 	return s.at.Sub(now)
 }
 
-const tickOfWatch = 2 * time.Second
-
 func (s *simulation) over() bool {
 	for _, st := range []state.JobState{state.Queued, state.Running} {
 		for range s.s.View().JobsIn(st) {
@@ -119,9 +128,10 @@ func (s *simulation) over() bool {
 
 // fleet is the mesh as its leader sees it.
 func (s *simulation) fleet() Mesh {
-	m := Mesh{Turns: &s.turns}
+	m := Mesh{Turns: &s.turns, Timing: s.timing, Ending: s.ending, BuildMask: func(uint64) uint64 { return 0xf }}
 	for _, n := range s.nodes {
-		if !n.dead {
+		if record, _ := s.s.View().Worker(n.ID); !n.dead || n.Helper && !n.known {
+			n.Pace = StoredPace(record, s.at)
 			m.Nodes = append(m.Nodes, n.Node)
 		}
 	}
@@ -144,7 +154,10 @@ func (s *simulation) change() {
 		s.do(state.AssignTasks{Assignments: plan, At: s.at})
 		s.turns.Record(v, plan, s.at)
 		for _, a := range plan {
-			s.receive(a)
+			if a.Beside != 0 {
+				s.duplicates++
+			}
+			s.follow(s.node(a.Node))
 		}
 		s.change()
 	})
@@ -155,32 +168,43 @@ func (s *simulation) node(id state.NodeID) *simNode {
 	return s.nodes[i]
 }
 
-// receive is a worker that sees a task of its own.
-func (s *simulation) receive(a state.Assignment) {
-	n := s.node(a.Node)
-	k, _ := s.s.View().Task(a.Task)
-	task := &simTask{id: k.ID, attempt: k.Attempt, lane: k.Queue(), takes: overhead + time.Duration(float64(encoding(&k))*n.slow)}
+// follow is a worker that compares its tasks with the state.
+func (s *simulation) follow(n *simNode) {
 	if n.dead {
 		return
 	}
-	if task.lane == state.QuickQueue && n.count(state.QuickQueue) >= n.Slots {
-		n.queue = append(n.queue, task)
-		return
+	n.advance(s.at)
+	mine := slices.Collect(s.s.View().TasksOn(n.ID))
+	gone := func(task *simTask) bool {
+		return !slices.ContainsFunc(mine, func(k *state.Task) bool { return idOf(k) == idOf(&task.Task) })
 	}
-	if n.count(task.lane) >= n.Slots {
-		s.t.Errorf("%v: %s runs %d long tasks and gets %s", s.at.Sub(now), n.ID, n.Slots, k.ID)
+	n.running, n.queue = slices.DeleteFunc(n.running, gone), slices.DeleteFunc(n.queue, gone)
+	for _, k := range mine {
+		if !slices.ContainsFunc(slices.Concat(n.running, n.queue), func(task *simTask) bool { return idOf(k) == idOf(&task.Task) }) {
+			n.queue = append(n.queue, s.receive(n, k))
+		}
 	}
-	s.begin(n, task)
+	n.queue = slices.DeleteFunc(n.queue, func(task *simTask) bool { return n.count(task.Queue()) < n.Slots && s.begin(n, task) })
+	for _, task := range n.queue {
+		if task.Queue() != state.QuickQueue && !n.Helper {
+			s.t.Errorf("%v: %s runs %d long tasks and gets %s", s.at.Sub(now), n.ID, n.Slots, task.ID)
+		}
+	}
+	s.awaitNext(n)
+}
+
+func (s *simulation) receive(n *simNode, k *state.Task) *simTask {
+	task := &simTask{Task: *k, work: overhead.Seconds() + encoding(k).Seconds()*n.slow*cmp.Or(s.bias, 1)}
+	if job, _ := s.s.View().Job(k.Job); n.Helper {
+		if task.fetch = float64(k.Reads); k.Kind == state.Convert {
+			task.fetch = float64(job.Input.Content.Blob.Size)
+		}
+	}
+	return task
 }
 
 func (n *simNode) count(lane state.TaskQueue) int {
-	c := 0
-	for _, k := range n.running {
-		if k.lane == lane {
-			c++
-		}
-	}
-	return c
+	return len(slices.DeleteFunc(slices.Clone(n.running), func(k *simTask) bool { return k.Queue() != lane }))
 }
 
 // encoding is how long a task really takes: what it was expected to, more or
@@ -192,73 +216,152 @@ func encoding(k *state.Task) time.Duration {
 	return time.Duration(cost(k) * (1 + spread*r) * float64(time.Second))
 }
 
-func (s *simulation) begin(n *simNode, task *simTask) {
+func (s *simulation) begin(n *simNode, task *simTask) bool {
 	task.began = s.at
-	n.running[task.id] = task
-	if _, again := s.began[task.id]; !again {
-		s.began[task.id] = s.at
+	n.running = append(n.running, task)
+	if _, again := s.began[task.ID]; !again {
+		s.began[task.ID] = s.at
 	}
-	s.after(task.takes, func() {
-		if n.dead || n.running[task.id] != task {
+	return true
+}
+
+// speed returns the bytes that a task fetches in a second or, once it has them, the work that it does. Tasks share the line, and
+// whole videos the processors.
+func (n *simNode) speed(task *simTask) float64 {
+	fetching, encoding := 0.0, 0.0
+	for _, k := range n.running {
+		if k.fetch > 0 {
+			fetching++
+		} else {
+			encoding++
+		}
+	}
+	switch {
+	case task.fetch > 0:
+		return n.Line / fetching
+	case task.Video:
+		return math.Pow(min(float64(n.Slots)/encoding, 8), 0.8)
+	}
+	return 1
+}
+
+func (n *simNode) advance(to time.Time) {
+	var speeds []float64
+	for _, task := range n.running {
+		speeds = append(speeds, n.speed(task))
+	}
+	for i, task := range n.running {
+		if step := speeds[i] * to.Sub(n.at).Seconds(); task.fetch > 0 {
+			task.fetch = max(0, task.fetch-step)
+		} else {
+			task.done += step
+		}
+	}
+	n.at = to
+}
+
+// awaitNext lets a node run until one of its tasks has its input, or ends.
+func (s *simulation) awaitNext(n *simNode) {
+	n.changes++
+	next, changes := math.Inf(1), n.changes
+	for _, task := range n.running {
+		next = min(next, cmp.Or(task.fetch, task.work-task.done)/n.speed(task))
+	}
+	if len(n.running) == 0 {
+		return
+	}
+	s.after(time.Duration(max(0, next)*float64(time.Second))+time.Microsecond, func() {
+		if n.dead || n.changes != changes {
 			return
 		}
-		s.end(n, task)
-		sum := blobs.RefOf([]byte(task.id))
-		s.do(state.FinishTask{Task: task.id, Attempt: task.attempt, At: s.at, Media: "out-" + state.MediaID(task.id),
-			Output: state.Content{Blob: blobs.Blob{Ref: sum, Size: 3, SHA256: sum}}})
-		s.change()
+		n.advance(s.at)
+		if i := slices.IndexFunc(n.running, func(task *simTask) bool { return task.done >= task.work }); i >= 0 {
+			s.finishTask(n.running[i])
+		}
+		s.follow(n)
 	})
 }
 
-// end makes room for the next quick task.
-func (s *simulation) end(n *simNode, task *simTask) {
-	delete(n.running, task.id)
-	if task.lane == state.QuickQueue && len(n.queue) > 0 {
-		next := n.queue[0]
-		n.queue = n.queue[1:]
-		s.begin(n, next)
+func (s *simulation) finishTask(task *simTask) {
+	k, _ := s.s.View().Task(task.ID)
+	sum := blobs.RefOf([]byte(task.ID))
+	if odd := s.oddSegments(&k); len(odd) > 0 {
+		s.redone += len(odd)
+		s.do(state.RedoParts{Task: task.ID, Attempt: task.Attempt, Parts: odd, At: s.at})
+	} else {
+		s.do(state.FinishTask{Task: task.ID, Attempt: task.Attempt, Began: task.began, At: s.at, Media: "out-" + state.MediaID(task.ID),
+			Output: state.Content{Blob: blobs.Blob{Ref: sum, Size: 3, SHA256: sum}}})
 	}
+	if k.IsDuplicated() {
+		s.follow(s.node(k.AsAttempt(task.Attempt).Duplicate.Node))
+	}
+	s.change()
+}
+
+// oddSegments returns those that an assembly cannot join with the one that began last.
+func (s *simulation) oddSegments(assembly *state.Task) (odd []state.TaskID) {
+	if assembly.Kind != state.Assembly {
+		return nil
+	}
+	segments := slices.DeleteFunc(slices.Collect(s.s.View().TasksOf(assembly.Job)), func(k *state.Task) bool { return k.Kind != state.Segment })
+	last := slices.MaxFunc(segments, func(a, b *state.Task) int { return a.AssignedAt.Compare(b.AssignedAt) })
+	for _, k := range segments {
+		if s.node(k.Node).Builds != s.node(last.Node).Builds {
+			odd = append(odd, k.ID)
+		}
+	}
+	return odd
 }
 
 // kill ends a node without a word.
 func (s *simulation) kill(n *simNode) {
 	n.dead = true
 	s.inHand += len(n.running)
-	for _, k := range n.running {
-		s.lost += s.at.Sub(k.began)
-	}
 	s.after(detection, func() {
+		n.known = true
 		var lost []state.Release
 		for k := range s.s.View().TasksOn(n.ID) {
-			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Lost})
+			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Lost, Forgive: true})
 		}
 		s.do(state.ReleaseTasks{Releases: lost, At: s.at})
 		s.change()
 	})
 }
 
-// watch moves stragglers, now and then.
+// watch is the leader's poll.
 func (s *simulation) watch() {
-	fraction := func(id state.TaskID) float64 {
-		k, _ := s.s.View().Task(id)
-		if r := s.node(k.Node).running[id]; r != nil {
-			return float64(s.at.Sub(r.began)) / float64(r.takes)
+	heard := Reports{}
+	for _, n := range s.nodes {
+		if !n.dead {
+			s.follow(n)
+			heard[n.ID] = n.progress(s.lookahead)
 		}
-		return 0
 	}
-	moves := Stragglers(s.s.View(), s.fleet(), fraction, s.at)
-	for _, m := range moves {
-		k, _ := s.s.View().Task(m.Task)
-		n := s.node(k.Node)
-		s.lost += s.at.Sub(n.running[m.Task].began)
-		s.end(n, n.running[m.Task])
+	s.ending = heard.Ending()
+	s.timing = s.timer.Measure(s.s.View(), s.fleet(), heard, s.at)
+	if paces := s.timing.Changes(s.s.View(), s.at); len(paces) > 0 {
+		s.do(state.RecordPaces{Paces: paces, At: s.at})
 	}
-	if len(moves) > 0 {
-		s.released = append(s.released, moves...)
-		s.do(state.ReleaseTasks{Releases: moves, At: s.at})
-		s.change()
+	if behind := Overtaken(s.s.View(), s.fleet(), s.at); len(behind) > 0 {
+		s.do(state.ReleaseTasks{Releases: behind, At: s.at})
+		for _, n := range s.nodes {
+			s.follow(n)
+		}
 	}
-	s.after(tickOfWatch, s.watch)
+	s.change()
+	s.after(s.pollEvery, s.watch)
+}
+
+// progress returns what a node reports. An encoder shows nothing while it looks ahead for so many seconds of cost.
+func (n *simNode) progress(lookahead float64) map[state.TaskID]Progress {
+	all := map[state.TaskID]Progress{}
+	for _, task := range n.queue {
+		all[task.ID] = Progress{Waiting: true}
+	}
+	for _, task := range n.running {
+		all[task.ID] = Progress{Fraction: max(0, task.done/task.work-lookahead/cost(&task.Task)), Moved: int64(1e6*task.done - task.fetch)}
+	}
+	return all
 }
 
 // twoHours queues a film of two hours in 720p, VP9: 24,000 processor seconds in

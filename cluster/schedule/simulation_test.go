@@ -75,14 +75,10 @@ func TestSimulationSlowNodeDoesNotHoldUpAFilm(t *testing.T) {
 	for _, slow := range []float64{4, 20} {
 		_, even := filmOn(t, 16, pieces, nil)
 		s, took := filmOn(t, 16, pieces, func(s *simulation) { s.nodes[3].slow = slow })
-		t.Logf("one of 16 nodes is %v times slower: %v instead of %v, %d moved", slow, took, even, len(s.released))
-		// Without the slow node there is a 15th of the work more for each, and
-		// the end may wait for a segment to be recognised and done again.
-		if most := even*16/15 + 6*time.Minute; took > most {
+		t.Logf("one of 16 nodes is %v times slower: %v instead of %v, %d duplicated", slow, took, even, s.duplicates)
+		// Without the slow node there is a 15th of the work more for each.
+		if most := even*16/15 + time.Minute; took > most {
 			t.Errorf("one of 16 nodes is %v times slower: %v, want %v", slow, took, most)
-		}
-		if slow > 5 && len(s.released) == 0 {
-			t.Errorf("one of 16 nodes is %v times slower, and nothing is moved off it", slow)
 		}
 	}
 }

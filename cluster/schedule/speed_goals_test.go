@@ -16,20 +16,27 @@ func shrinkingFilm(t *testing.T, job string, total float64, speeds ...float64) (
 	for i, speed := range speeds {
 		s.nodes[i].slow = 1 / speed
 	}
-	slots := float64(len(speeds))
-	var tasks []state.NewTask
+	s.pollEvery = time.Second
+	tasks := shrinkingTasks(job, total, len(speeds), 0)
+	for _, k := range tasks[:len(tasks)-1] {
+		takes := encoding(&state.Task{ID: k.ID, Cost: k.Cost})
+		work, longest = work+takes, max(longest, takes)
+	}
+	s.add("ana", job, tasks...)
+	return s, work, longest
+}
+
+// shrinkingTasks returns the segments of a film and their assembly. Each second of cost reads so many bytes.
+func shrinkingTasks(job string, total float64, slots int, bytes float64) (tasks []state.NewTask) {
 	for left := total; left > 0; {
-		cost := min(max(left/(2*slots), 1, min(total/(24*slots), 4)), 60)
+		cost := min(max(left/float64(2*slots), 1, min(total/float64(24*slots), 4)), 60)
 		if left <= 1.5*cost {
 			cost = left
 		}
 		id := state.TaskID(fmt.Sprint(len(tasks), "-", job))
-		tasks, left = append(tasks, state.NewTask{ID: id, Kind: state.Segment, Cost: cost}), left-cost
-		takes := encoding(&state.Task{ID: id, Cost: cost})
-		work, longest = work+takes, max(longest, takes)
+		tasks, left = append(tasks, state.NewTask{ID: id, Kind: state.Segment, Cost: cost, Class: "x264", Reads: int64(cost * bytes)}), left-cost
 	}
-	s.add("ana", job, append(tasks, state.NewTask{ID: "join", Kind: state.Assembly, Cost: minCost})...)
-	return s, work, longest
+	return append(tasks, state.NewTask{ID: state.TaskID("join-" + job), Kind: state.Assembly, Cost: minCost})
 }
 
 // eachFilm calls check for short and long films, each with several kinds of content.
@@ -45,8 +52,8 @@ func TestUnequalNodesReachMostOfTheirSum(t *testing.T) {
 	suite.Long(t)
 	eachFilm(func(job string, total float64) {
 		s, work, _ := shrinkingFilm(t, job, total, 1, 1, 2, 4)
-		if share := float64(work) / 8 / float64(s.run(time.Hour)); share < 0.85 {
-			t.Errorf("%s of %v s: got %.2f of their sum, want 0.85", job, total, share)
+		if share := float64(work) / 8 / float64(s.run(time.Hour)); share < 0.92 {
+			t.Errorf("%s of %v s: got %.2f of their sum, want 0.92", job, total, share)
 		}
 	})
 }
@@ -63,21 +70,6 @@ func TestKilledNodeCostsAtMostOneSegment(t *testing.T) {
 			t.Errorf("%s of %v s: got %v, want at most %v", job, total, got, want)
 		}
 	})
-}
-
-func TestStragglersAllowForTheSizeOfSegments(t *testing.T) {
-	m := newMesh(t)
-	segment := func(id state.TaskID, cost float64) state.NewTask {
-		return state.NewTask{ID: id, Kind: state.Segment, Cost: cost}
-	}
-	m.add("ana", "f", segment("long", 60), segment("a", 4), segment("b", 4), segment("c", 4))
-	for _, id := range []string{"a", "b", "c"} {
-		m.finish(id, "n2", 4*time.Second, 0)
-	}
-	m.assign(now.Add(-40*time.Second), "long", "n1")
-	if got := Stragglers(m.s.View(), Mesh{Nodes: idle(1, 1)}, func(state.TaskID) float64 { return 0.6 }, now); len(got) > 0 {
-		t.Errorf("got %v, want a segment at its normal speed to stay", got)
-	}
 }
 
 func TestAssemblyGoesToTheNodeThatEncodedMost(t *testing.T) {

@@ -20,13 +20,12 @@ type Reports map[state.NodeID]map[state.TaskID]Progress
 
 // A StallDetector detects stalled tasks. The zero value is ready to use.
 type StallDetector struct {
-	tasks map[state.TaskID]attemptProgress
+	tasks map[attemptID]attemptProgress
 	last  time.Time // time of the last check
 }
 
 // An attemptProgress is the last known progress of an attempt.
 type attemptProgress struct {
-	attempt  int
 	progress Progress
 	started  bool      // its node has reported it
 	answered time.Time // when its node last responded
@@ -39,15 +38,15 @@ type attemptProgress struct {
 func (w *StallDetector) Stalled(v *state.View, heard Reports, after time.Duration, now time.Time) []state.Release {
 	slept := now.Sub(w.last) > after/2
 	w.last = now
-	next := map[state.TaskID]attemptProgress{}
+	next := map[attemptID]attemptProgress{}
 	var stalled []state.Release
 	for k := range v.TasksAssigned() {
-		s, seen := w.tasks[k.ID]
-		if !seen || s.attempt != k.Attempt || slept {
-			s = attemptProgress{attempt: k.Attempt, answered: now, moved: now}
+		s, seen := w.tasks[idOf(k)]
+		if !seen || slept {
+			s = attemptProgress{answered: now, moved: now}
 		}
 		s.update(heard, k, now)
-		next[k.ID] = s
+		next[idOf(k)] = s
 		if now.Sub(s.moved) >= after {
 			stalled = append(stalled, state.Release{
 				Task: k.ID, Attempt: k.Attempt, Cause: state.Stalled, Reason: s.reason(after, now), Blame: v.Level() >= state.FilmLevel,
@@ -84,6 +83,3 @@ func (s *attemptProgress) reason(after time.Duration, now time.Time) string {
 	}
 	return fmt.Sprintf("it made no progress for %v", after)
 }
-
-// Fraction returns a task's last reported progress, or 0 if it is unknown.
-func (w *StallDetector) Fraction(id state.TaskID) float64 { return w.tasks[id].progress.Fraction }

@@ -45,22 +45,31 @@ func (c FailTask) apply(t *tx) (string, error) {
 	if !c.Final {
 		t.recordFailure(k, c.At)
 	}
-	if c.Final && c.Room != nil {
+	if c.Final && c.Room != nil && !k.IsDuplicated() {
 		t.awaitRoom(j, *c.Room, c.At)
 	}
 	cause := c.Cause
 	if cause == "" {
 		cause = Errored
 	}
-	if c.WrongPictures && !slices.Contains(j.Avoid, k.Node) {
-		j = new(*j)
-		j.Avoid = append(slices.Clone(j.Avoid), k.Node)
+	if c.WrongPictures {
+		j = j.avoiding(k.Node)
 	}
 	t.endAttempt(k, j, attemptEnd{
 		cause: cause, code: c.Code, reason: c.Reason, log: c.Log, final: c.Final, wrongPictures: c.WrongPictures,
 		at: c.At, notBefore: c.At.Add(backoff(k.Attempt)),
 	})
 	return string(k.ID), nil
+}
+
+// avoiding returns the job with the node in Avoid.
+func (j *Job) avoiding(node NodeID) *Job {
+	if slices.Contains(j.Avoid, node) {
+		return j
+	}
+	changed := *j
+	changed.Avoid = append(slices.Clone(j.Avoid), node)
+	return &changed
 }
 
 // backoff returns how long a task waits after its nth failure.
@@ -81,13 +90,20 @@ type Release struct {
 	Reason  string `json:"reason"`
 	Forgive bool   `json:"forgive,omitempty"` // Lost, but perhaps not because of the file: see [MaxForgiven]; since ForgiveLevel
 	Blame   bool   `json:"blame,omitempty"`   // it counts as a failure of the node; since [FilmLevel]
+	Avoid   bool   `json:"avoid,omitempty"`   // the job avoids the node from now on; since [PreserveLevel]
 }
+
+// ReasonNoFont is the reason of an attempt whose node would have drawn boxes instead of characters.
+const ReasonNoFont = "its node has no font for some characters of the subtitles"
 
 // ForgiveLevel is the first format level at which node crashes can be forgiven instead of being
 // blamed on the file.
 const ForgiveLevel = 7
 
 func (c ReleaseTasks) level() int {
+	if slices.ContainsFunc(c.Releases, func(r Release) bool { return r.Avoid }) {
+		return PreserveLevel
+	}
 	if slices.ContainsFunc(c.Releases, func(r Release) bool { return r.Blame }) {
 		return FilmLevel
 	}
@@ -110,6 +126,9 @@ func (c ReleaseTasks) apply(t *tx) (string, error) {
 		if r.Blame {
 			t.updateNode(k.Node, func(n *Node) { n.Failed++ })
 			t.recordFailure(k, c.At)
+		}
+		if r.Avoid {
+			j = j.avoiding(k.Node)
 		}
 		notBefore := c.At
 		if r.Forgive {
@@ -156,13 +175,21 @@ type attemptEnd struct {
 	wrongPictures bool
 }
 
-// endAttempt queues the task for another attempt, or fails its job.
+// endAttempt queues the task for another attempt, or fails its job. If the task is duplicated, the other attempt decides that.
 func (t *tx) endAttempt(k *Task, j *Job, e attemptEnd) {
 	code := t.storableCode(cmp.Or(e.code, causeCodes[e.cause]))
 	ended := k.with(func(k *Task) {
 		k.Tries = k.appendAttempt(Attempt{k.Attempt, k.Node, e.cause, e.reason, e.log, k.AssignedAt, e.at, e.forgiven, e.wrongPictures, code})
 		k.State, k.Node, k.NotBefore = Waiting, "", e.notBefore
 	})
+	if k.IsDuplicated() {
+		other, changed := k.Other(), *j
+		other.Tries, other.Duplicate = ended.Tries, &Duplicate{Attempt: k.Attempt}
+		changed.Assigned, changed.Modified = other.Node, t.index
+		tasks.put(t, other)
+		jobs.put(t, &changed)
+		return
+	}
 	tasks.put(t, ended)
 	if why := ended.exhausted(j.RetriedAt); why.reason != "" {
 		t.endJob(j, Failed, why, e.at)

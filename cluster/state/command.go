@@ -202,6 +202,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"AssignTasks":    decodeAs[AssignTasks],
 	"FinishTask":     decodeAs[FinishTask],
 	"FailTask":       decodeAs[FailTask],
+	"RecordPaces":    decodeAs[RecordPaces],
 	"ReleaseTasks":   decodeAs[ReleaseTasks],
 	"AddShare":       decodeAs[AddShare],
 	"RemoveShare":    decodeAs[RemoveShare],

@@ -289,7 +289,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if c.Replacement != nil {
+	if c.Replacement != nil || slices.ContainsFunc(c.Tasks, NewTask.countsBytes) {
 		return PreserveLevel
 	}
 	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil ||

@@ -40,6 +40,8 @@ type Node struct {
 	Hours       Hours `json:"hours,omitempty"`
 	UTCOffset   int   `json:"utc_offset,omitempty"` // of its time zone, in seconds
 
+	Pace Pace `json:"pace,omitzero"` // since [PreserveLevel]
+
 	// Only of a helper.
 	AwaySince   time.Time `json:"away_since,omitzero"`    // see [MarkHelpersAway]
 	KnowsSecret bool      `json:"knows_secret,omitempty"` // it has joined with the current secret
@@ -280,7 +282,7 @@ func (t *tx) dropNode(n *Node, at time.Time) {
 
 // releaseTasksOf queues the tasks of a node that is removed.
 func (t *tx) releaseTasksOf(id NodeID, at time.Time) {
-	for _, k := range collect(tasks.Each(t.records, "node", key(string(id)))) {
+	for _, k := range collect(t.view().TasksOn(id)) {
 		if j := jobs.Get(t.records, "id", key(string(k.Job))); j != nil {
 			t.endAttempt(k, j, attemptEnd{cause: Moved, reason: "the node was removed from the mesh", at: at, notBefore: at})
 		}

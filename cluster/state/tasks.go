@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"malla/cluster/memdb"
@@ -95,6 +96,11 @@ type Task struct {
 
 	Damage []DamagedSpot `json:"damage,omitempty"` // that a finished part has found in the input
 	Proof  *Proof        `json:"proof,omitempty"`  // of a finished segment or sample
+
+	// Since [PreserveLevel].
+	Duplicate *Duplicate `json:"duplicate,omitempty"`
+	Reads     int64      `json:"reads,omitempty"` // bytes of the input that a segment needs besides Head; 0 if unknown
+	Head      int64      `json:"head,omitempty"`  // bytes of the input that all segments need
 }
 
 // A Usage is the resource usage of an attempt.
@@ -148,7 +154,11 @@ type NewTask struct {
 	Memory  int64   `json:"memory,omitempty"`
 	Track   int     `json:"track,omitempty"`
 	Awaits  int64   `json:"awaits,omitempty"`
+	Reads   int64   `json:"reads,omitempty"`
+	Head    int64   `json:"head,omitempty"`
 }
+
+func (n NewTask) countsBytes() bool { return n.Reads != 0 || n.Head != 0 }
 
 func (n NewTask) preparesAudio() bool { return n.Kind.PreparesAudio() }
 
@@ -161,6 +171,7 @@ func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 		ID: n.ID, Job: j.ID, Owner: j.Owner, Priority: j.Priority, Kind: n.Kind, Seq: seq, From: n.From, To: n.To,
 		Cost: n.Cost, Class: n.Class, Needs: n.Needs, State: Waiting, Created: j.Created, NotBefore: at,
 		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots, Memory: n.Memory, Track: n.Track, Awaits: n.Awaits,
+		Reads: n.Reads, Head: n.Head,
 	}
 	if n.Kind == Assembly || n.Stage > 0 {
 		k.State = Blocked
@@ -185,6 +196,12 @@ var tasks = table[Task]{
 					return ""
 				}
 				return key(string(k.Node))
+			}),
+			"duplicate": memdb.Sorted(func(k *Task) string {
+				if !k.IsDuplicated() {
+					return ""
+				}
+				return key(string(k.Duplicate.Node))
 			}),
 			"output": memdb.Sorted(func(k *Task) string {
 				if k.Output == nil {
@@ -218,7 +235,7 @@ func (t *tx) currentAttempt(id TaskID, attempt int) (*Task, *Job, error) {
 	if k == nil {
 		return nil, nil, Errorf(NotFound, "no such task")
 	}
-	if k.State != Assigned || k.Attempt != attempt {
+	if k = k.AsAttempt(attempt); k.State != Assigned || k.Attempt != attempt {
 		return nil, nil, Errorf(Stale, "attempt %d of task %s was abandoned", attempt, id)
 	}
 	j := jobs.Get(t.records, "id", key(string(k.Job)))
@@ -237,19 +254,31 @@ type AssignTasks struct {
 
 // An Assignment assigns a task to a node.
 type Assignment struct {
-	Task TaskID `json:"task"`
-	Node NodeID `json:"node"`
+	Task   TaskID `json:"task"`
+	Node   NodeID `json:"node"`
+	Beside int    `json:"beside,omitempty"` // the running attempt that it is a [Duplicate] of
+}
+
+func (c AssignTasks) level() int {
+	if slices.ContainsFunc(c.Assignments, func(a Assignment) bool { return a.Beside != 0 }) {
+		return PreserveLevel
+	}
+	return 1
 }
 
 func (c AssignTasks) apply(t *tx) (string, error) {
 	for _, a := range c.Assignments {
 		k := tasks.Get(t.records, "id", key(string(a.Task)))
+		if k != nil && a.Beside != 0 {
+			t.duplicate(k, a, c.At)
+			continue
+		}
 		if k == nil || k.State != Waiting || t.failIfNoQuota(k, c.At) {
 			continue
 		}
 		tasks.put(t, k.with(func(k *Task) {
 			k.State, k.Node, k.AssignedAt = Assigned, a.Node, c.At
-			k.Attempt++
+			k.Attempt, k.Duplicate = k.nextAttempt(), nil
 		}))
 		j := *jobs.Get(t.records, "id", key(string(k.Job)))
 		if j.State == Queued {
@@ -323,7 +352,11 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	j := *old
 	j.Modified = t.index
 	j.addNotes(c.Notes, c.NoteDetails)
+	if k.IsDuplicated() {
+		j.Assigned = k.Node
+	}
 	done := k.with(func(k *Task) {
+		t.endDuplicate(k, c.At)
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log, k.Scenes = Finished, c.Began, c.At, c.Usage, c.Log, c.Scenes
 		k.Damage, k.Proof = c.Damage, c.Proof
 		if k.Measured = c.Measured; !k.Kind.Measures() {
@@ -402,7 +435,7 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 		}
 		tasks.put(t, other.with(func(o *Task) {
 			if o.ID == k.ID {
-				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false, false, t.storableCode(FailedOther)})
+				o.Tries = o.appendAttempt(Attempt{k.Attempt, k.Node, Errored, c.Reason, c.Log, k.AssignedAt, c.At, false, false, t.storableCode(FailedOther)})
 			}
 			o.State, o.Output = Dropped, nil
 		}))
@@ -425,12 +458,12 @@ func (v *View) TasksOf(job JobID) func(yield func(*Task) bool) {
 	return tasks.Each(v.records, "job", key(string(job)))
 }
 
-// TasksOn yields the tasks that are assigned to that node.
+// TasksOn yields the tasks that are assigned to that node, each as its attempt sees it.
 func (v *View) TasksOn(node NodeID) func(yield func(*Task) bool) {
-	return tasks.Each(v.records, "node", key(string(node)))
+	return v.attemptsOf(key(string(node)))
 }
 
-// TasksAssigned yields every assigned task, by node.
+// TasksAssigned yields every assigned task. It yields a duplicated one for each of its attempts.
 func (v *View) TasksAssigned() func(yield func(*Task) bool) {
-	return tasks.Each(v.records, "node", "")
+	return v.attemptsOf("")
 }

@@ -139,6 +139,9 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 		if level >= state.DurableLevel {
 			k.Start, k.Seconds = d.plan.Timeline(x).PlaceOf(s)
 		}
+		if level >= state.PreserveLevel && len(slots) > 1 {
+			k.Reads, k.Head = d.plan.Timeline(x).SegmentBytes(s)
+		}
 		d.tasks = append(d.tasks, k)
 	}
 	d.tasks = append(d.tasks, d.task(state.Assembly, "", cuts.JoinCost))

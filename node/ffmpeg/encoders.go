@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // AnyHardware returns the pseudo encoder name that stands for any working hardware encoder of a
@@ -22,6 +23,14 @@ func EncoderBits(names []string) uint64 {
 	}
 	return set
 }
+
+// CardBits returns the bits of [EncoderBits] that stand for hardware encoders.
+var CardBits = sync.OnceValue(func() uint64 {
+	return EncoderBits(slices.DeleteFunc(slices.Clone(encoderTable), func(name string) bool {
+		_, chip := hardwareNamed(name)
+		return !chip && !strings.HasSuffix(name, AnyHardware(""))
+	}))
+})
 
 // Encoders returns the software encoders of this node's ffmpeg that malla uses, and the hardware
 // encoders that were found to work.

@@ -25,6 +25,7 @@ const (
 	BadOutput     Kind = "bad_output"     // output is not what was asked for
 	NoEncoder     Kind = "no_encoder"     // this node's ffmpeg lacks the encoder
 	NoDecoder     Kind = "no_decoder"     // this node's ffmpeg lacks the decoder
+	NoFont        Kind = "no_font"        // this node lacks a font for the subtitles to burn in
 	Memory        Kind = "memory"         // needs more memory than allowed
 	TooLarge      Kind = "too_large"      // output is larger or longer than allowed
 	DiskFull      Kind = "disk_full"      // no space for the output on this node
@@ -46,6 +47,7 @@ var (
 	ErrShort         error = &Error{Kind: Short, Msg: "short"}
 	ErrBadOutput     error = &Error{Kind: BadOutput, Msg: "bad output"}
 	ErrNoEncoder     error = &Error{Kind: NoEncoder, Msg: "no encoder"}
+	ErrNoFont        error = &Error{Kind: NoFont, Msg: "This node has no font for some characters of the subtitles."}
 	ErrMemory        error = &Error{Kind: Memory, Msg: "memory"}
 	ErrTooLarge      error = &Error{Kind: TooLarge, Msg: "too large"}
 	ErrDiskFull      error = &Error{Kind: DiskFull, Msg: "disk full"}

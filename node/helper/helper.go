@@ -18,6 +18,7 @@ import (
 	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/httpapi/api"
 	"malla/node/convert/encode"
 	"malla/node/helper/wire"
 )
@@ -63,7 +64,7 @@ type Helper struct {
 	session    *session // nil while it has no host
 	trouble    error    // why it has none
 	line       measuredLine
-	warned     bool // about the builds of FFmpeg
+	explained  api.IdleCode // the last reason for having no work that was logged
 }
 
 // New returns a Helper that does nothing until Run is called.

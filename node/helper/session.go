@@ -66,6 +66,7 @@ func (h *Helper) serve(ctx context.Context, s *session) (err error) {
 // How often a helper reports.
 const (
 	busyStatusEvery = time.Second
+	waitStatusEvery = 5 * time.Second // while only others convert
 	idleStatusEvery = 15 * time.Second
 )
 
@@ -84,7 +85,7 @@ func (h *Helper) sendStatus(ctx context.Context, s *session) error {
 		}
 		h.learn(s.address, news)
 		h.current().Save(h.cfg.Dir) // the addresses that it has will do otherwise
-		h.compareBuilds(s, status.Load.Builds, news.Builds)
+		h.explain(s, news)
 		if first {
 			h.mu.Lock()
 			h.session = s
@@ -92,6 +93,9 @@ func (h *Helper) sendStatus(ctx context.Context, s *session) error {
 			h.log.Info("converting for a mesh", "host", s.host, "at", s.address, "as", s.name)
 		}
 		pause := idleStatusEvery
+		if news.Busy {
+			pause = waitStatusEvery
+		}
 		if len(status.Progress) > 0 {
 			pause, started = busyStatusEvery, nil
 		}
@@ -112,12 +116,14 @@ func (h *Helper) load(ctx context.Context) wire.Load {
 	return l
 }
 
-// compareBuilds explains once why this node may get no segments.
-func (h *Helper) compareBuilds(s *session, own, hosts uint64) {
-	if !h.warned && own != 0 && hosts != 0 && own != hosts {
-		h.warned = true
-		h.log.Warn("this FFmpeg has other H.265 or AV1 encoders than that of the host, so the two may not share such a film", "host", s.host,
-			"cure", "install the same version of FFmpeg on both")
+// explain logs why this node has no work, once for each reason in a row.
+func (h *Helper) explain(s *session, news wire.News) {
+	if why := news.Idle; why != nil && why.Code != h.explained {
+		h.explained = why.Code
+		h.log.Warn("this computer has no work", "host", s.host, "why", wire.Line(why.Reason), "cure", wire.Line(why.Cure))
+	}
+	if !news.Busy {
+		h.explained = ""
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/image/font/sfnt"
 
 	"malla/node/convert/note"
+	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/media/subtitle"
@@ -48,12 +49,29 @@ func (o outputCheck) fonts(ctx context.Context, dir string, during media.Period)
 	draw := a.plan.Video.Overlay().TextFilter(name)
 	m := o.encoder.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), ffmpeg.LavfiGuardArgs,
 		[]string{"-f", "lavfi", "-i", "color=size=64x48:rate=1:duration=" + strconv.Itoa(seconds), "-vf", draw, "-f", "null", "-"}))
+	missing := false
 	m.Dir, m.Output, m.Stderr = dir, "", &ffmpeg.RowWriter{Take: func(line []string) error {
-		if missingGlyph.MatchString(line[0]) {
-			o.report.Notes = note.Add(o.report.Notes, note.FontMissing.With())
-		}
+		missing = missing || missingGlyph.MatchString(line[0])
 		return nil
 	}}
-	_, _, err = o.encoder.runner.Run(ctx, m, nil)
+	if _, _, err = o.encoder.runner.Run(ctx, m, nil); err == nil && missing && a.NeedsFonts {
+		return ffmpeg.ErrNoFont
+	}
+	if missing {
+		o.report.Notes = note.Add(o.report.Notes, note.FontMissing.With())
+	}
 	return err
+}
+
+// segmentFonts is [outputCheck.fonts] for a segment. It runs on the machine that encodes, and before that begins.
+func (o outputCheck) segmentFonts(ctx context.Context, x media.Index, s media.Segment) error {
+	if o.attempt.BurnText == nil || o.attempt.Trial || !plan.HasSegment(x, s) {
+		return nil
+	}
+	dir, err := makeWorkDir(o.attempt)
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	return o.fonts(ctx, dir, media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6})
 }

@@ -45,4 +45,6 @@ type Task struct {
 	Replaces bool              // the output may replace the input
 	Findings plan.Findings     // of earlier tries
 	Sounds   []SoundFile       // in order; [Encoder.Audio] joins those that make up a track, instead of encoding it
+
+	NeedsFonts bool // a character without a font is [ffmpeg.ErrNoFont], instead of a note
 }

@@ -45,7 +45,7 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 		return a, note.CoverTooLarge.With()
 	}
 	switch told.Kind {
-	case ffmpeg.TooLarge, ffmpeg.DiskFull, ffmpeg.TimeLimit, ffmpeg.Stalled, ffmpeg.NoEncoder, ffmpeg.Memory:
+	case ffmpeg.TooLarge, ffmpeg.DiskFull, ffmpeg.TimeLimit, ffmpeg.Stalled, ffmpeg.NoEncoder, ffmpeg.NoFont, ffmpeg.Memory:
 		return a, note.Note{}
 	}
 	if bad, ok := errors.AsType[*check.CopiedAudioError](err); ok && !a.plan.Verbatim {

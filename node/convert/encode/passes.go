@@ -48,6 +48,9 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		defer os.RemoveAll(dir)
 		p.dir = dir
 	}
+	if err := p.encoder.check(a, &p.report).fonts(ctx, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}); err != nil {
+		return err
+	}
 	if a.scores() && p.scoring == nil {
 		p.progress, p.scoring = whileScoring(p.progress)
 	}
@@ -83,9 +86,6 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		if err := p.score(ctx, a); err != nil {
 			return err
 		}
-	}
-	if err := p.encoder.check(a, &p.report).fonts(ctx, p.dir, media.Period{From: a.plan.From, To: cmp.Or(a.plan.To, math.Inf(1))}); err != nil {
-		return err
 	}
 	if a.plan.SizeMB == 0 || a.sample {
 		return nil

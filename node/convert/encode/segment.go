@@ -38,12 +38,16 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if err != nil {
 		return Report{}, err
 	}
+	before := Report{Notes: notes}
+	if err := e.check(a, &before).segmentFonts(ctx, x, s); err != nil {
+		return Report{}, err
+	}
 	encode := e.encodePart
 	if a.plan.Video.PerScene && !a.Trial && a.validate() == nil && plan.HasSegment(x, s) {
 		encode = e.encodeScenes
 	}
 	report, err := encode(ctx, a, x, s, progress)
-	if report.Notes = note.Add(report.Notes, notes...); err == nil && !a.Trial && !a.Foreign {
+	if report.Notes = note.Add(report.Notes, before.Notes...); err == nil && !a.Trial && !a.Foreign {
 		err = e.checkLook(ctx, a, x, s, &report)
 	}
 	if err == nil && !a.Trial && !a.Foreign && report.Complained {
@@ -95,7 +99,7 @@ func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s me
 	return report, err
 }
 
-// checkLook checks the pictures of an encoded segment, and the letters in them.
+// checkLook checks the pictures of an encoded segment.
 func (e *Encoder) checkLook(ctx context.Context, a attempt, x media.Index, s media.Segment, report *Report) (err error) {
 	if report.Scenes != nil {
 		if report.made, err = e.checkTimes(ctx, a, x, s); err != nil {
@@ -113,11 +117,7 @@ func (e *Encoder) checkLook(ctx context.Context, a attempt, x media.Index, s med
 		defer os.RemoveAll(dir)
 	}
 	pictures := pictureCheck{encoder: e, attempt: a, index: x, part: s, made: report.made}
-	if err := pictures.run(ctx, dir, report); err != nil {
-		return err
-	}
-	shown := media.Period{From: float64(x.Micros(s.From)-x.FileStart) / 1e6, To: float64(x.Micros(s.To-1)-x.FileStart) / 1e6}
-	return e.check(a, report).fonts(ctx, dir, shown)
+	return pictures.run(ctx, dir, report)
 }
 
 // causedByCutting lists the kinds of failure that cutting can cause, through holes in a segment's input or

@@ -127,6 +127,13 @@ func (t Timeline) SegmentSpans(part media.Segment) []media.Span {
 	return t.Index.Needs(part)
 }
 
+// SegmentBytes returns the size of the [Timeline.SegmentSpans]: those that only this segment needs, and those that all do.
+func (t Timeline) SegmentBytes(part media.Segment) (own, head int64) {
+	common := t.Index.Needs(media.Segment{})
+	head = media.Length(common)
+	return media.Length(media.JoinSpans(append(common, t.SegmentSpans(part)...), t.Index.Size)) - head, head
+}
+
 // SecondsOf returns the duration of a segment without its last frame.
 func SecondsOf(x media.Index, s media.Segment) float64 {
 	return float64(x.Pictures[s.To-1]-x.Pictures[s.From]) * x.TimeBase.Float()

@@ -45,6 +45,8 @@ type taskRun struct {
 	spans    []media.Span // of the input that the encoder gets; nil: all
 	texts    []string     // see [Worker.loadTexts]
 	burnText []byte       // see [Worker.loadBurnText]
+
+	needsFonts bool // see [taskRun.othersMayHaveFonts]
 }
 
 // A taskOutput is the output of an attempt.
@@ -79,8 +81,13 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		return
 	}
 	if errors.Is(err, errAwaitsUpload) {
-		w.handBack(ctx, t)
+		w.handBack(ctx, t, state.Release{Reason: state.AwaitedUpload})
 		log.InfoContext(ctx, "a task waits for the rest of its upload", "err", logText(err))
+		return
+	}
+	if errors.Is(err, ffmpeg.ErrNoFont) && t.needsFonts {
+		w.handBack(ctx, t, state.Release{Reason: state.ReasonNoFont, Avoid: true})
+		log.InfoContext(ctx, "a font for the subtitles is missing; leaving the task to another node")
 		return
 	}
 	if why, ok := errors.AsType[objection](err); ok {
@@ -129,6 +136,7 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 	if !ok {
 		return nil, false
 	}
+	task = *task.AsAttempt(a.number)
 	t := &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), id: rand.Text(), room: view.RoomOf(job.Owner)}
 	if files := job.Input.Subtitles; files != nil {
 		t.info.Streams = slices.Concat(t.info.Streams, w.cfg.Recall(*files).Streams)
@@ -173,6 +181,7 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 	}
 	t.asked = plan.New(request, t.info)
 	t.plan = t.asked
+	t.needsFonts = t.plan.Video.BurnsText() && t.othersMayHaveFonts(&w.cfg)
 	if t.job.Replaces {
 		if err := w.cfg.Judge.CheckJob(w.cfg.State.View(), &t.job); err != nil {
 			return taskOutput{}, err

@@ -81,7 +81,8 @@ func (w *Worker) needsWholeConversion(t *taskRun, err error) bool {
 // faultyNodes returns the other nodes that made wrong pictures for a task that has succeeded here. Before
 // that, the file could have been the cause.
 func (w *Worker) faultyNodes(t *taskRun) (faulty []state.NodeID) {
-	for _, a := range t.task.Failures(t.job.RetriedAt) {
+	now, _ := w.cfg.State.View().Task(t.task.ID) // a duplicate may have failed meanwhile
+	for _, a := range now.Failures(t.job.RetriedAt) {
 		if a.WrongPictures && !slices.Contains(faulty, a.Node) {
 			faulty = append(faulty, a.Node)
 		}
@@ -90,4 +91,14 @@ func (w *Worker) faultyNodes(t *taskRun) (faulty []state.NodeID) {
 		return nil
 	}
 	return faulty
+}
+
+// othersMayHaveFonts reports whether a task should go to another node if this one lacks a font for its subtitles. If it
+// comes back all the same, it is encoded with a note.
+func (t *taskRun) othersMayHaveFonts(cfg *Config) bool {
+	cameBack := slices.ContainsFunc(t.task.Tries, func(a state.Attempt) bool { return a.Node == cfg.Node && a.Reason == state.ReasonNoFont })
+	if cameBack || cfg.Workers == nil || cfg.State.View().Level() < state.PreserveLevel {
+		return false
+	}
+	return slices.ContainsFunc(cfg.Workers(t.task.Needs), func(id state.NodeID) bool { return id != cfg.Node && !slices.Contains(t.job.Avoid, id) })
 }

@@ -16,7 +16,7 @@ func (w *Worker) params(t *taskRun, output string, in ...string) encode.Task {
 	p := encode.Task{
 		Params:  ffmpeg.Params{Output: filepath.Join(cmp.Or(t.outDir, t.dir), output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
 		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), BurnText: t.burnText,
-		Texts: t.texts, Score: t.job.Estimate, Replaces: t.job.Replaces,
+		Texts: t.texts, Score: t.job.Estimate, Replaces: t.job.Replaces, NeedsFonts: t.needsFonts,
 	}
 	if len(in) > 0 {
 		p.Input, p.More = in[0], in[1:]

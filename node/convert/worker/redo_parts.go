@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"time"
 
 	"malla/cluster/schedule"
 	"malla/cluster/state"
@@ -48,12 +49,11 @@ func (w *Worker) partsToRedo(t *taskRun, err error) (c state.RedoParts, ok bool)
 	return c, len(c.Parts) > 0
 }
 
-// oddSegments chooses the codec header with the most work behind it, among those that a healthy, available node
+// oddSegments chooses the codec header whose nodes would repeat the other segments soonest, among those that a healthy, available node
 // still makes. It returns the segments and the nodes that have another.
 func oddSegments(segments []*state.Task, headers []string, available []state.NodeID) (odd []state.TaskID, avoid []state.NodeID) {
-	work, latest := map[string]float64{}, map[state.NodeID]int{} // a node's FFmpeg may be upgraded during a job
+	latest := map[state.NodeID]int{} // a node's FFmpeg may be upgraded during a job
 	for i, k := range segments {
-		work[headers[i]] += k.Cost
 		if at, seen := latest[k.Node]; !seen || k.BeganAt.After(segments[at].BeganAt) {
 			latest[k.Node] = i
 		}
@@ -67,7 +67,9 @@ func oddSegments(segments []*state.Task, headers []string, available []state.Nod
 	if choices == nil {
 		choices = headers
 	}
-	best := slices.MaxFunc(choices, func(a, b string) int { return cmp.Compare(work[a], work[b]) })
+	best := slices.MinFunc(choices, func(a, b string) int {
+		return cmp.Compare(timeToRepeat(segments, headers, a), timeToRepeat(segments, headers, b))
+	})
 	for i, k := range segments {
 		if headers[i] == best {
 			continue
@@ -78,4 +80,28 @@ func oddSegments(segments []*state.Task, headers []string, available []state.Nod
 		}
 	}
 	return odd, avoid
+}
+
+// timeToRepeat returns the seconds in which the nodes that made one header would make the other segments, at their speed so far.
+func timeToRepeat(segments []*state.Task, headers []string, chosen string) float64 {
+	var own, others, busy float64
+	var until time.Time
+	order := make([]*state.Task, 0, len(segments))
+	for i, k := range segments {
+		if headers[i] == chosen {
+			own, order = own+k.Cost, append(order, k)
+		} else {
+			others += k.Cost
+		}
+	}
+	slices.SortFunc(order, func(a, b *state.Task) int { return a.BeganAt.Compare(b.BeganAt) })
+	for _, k := range order { // the time in which any of them ran
+		if k.BeganAt.After(until) {
+			until = k.BeganAt
+		}
+		if k.FinishedAt.After(until) {
+			busy, until = busy+k.FinishedAt.Sub(until).Seconds(), k.FinishedAt
+		}
+	}
+	return others * max(busy, 1) / max(own, 1e-3)
 }

@@ -79,10 +79,9 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	}
 }
 
-// handBack ends an attempt that has failed during the upload of its input. It does not count, and the task waits for the
-// whole input.
-func (w *Worker) handBack(ctx context.Context, t *taskRun) {
-	release := state.Release{Task: t.task.ID, Attempt: t.number, Cause: state.Moved, Reason: state.AwaitedUpload}
+// handBack ends an attempt so that it does not count.
+func (w *Worker) handBack(ctx context.Context, t *taskRun, release state.Release) {
+	release.Task, release.Attempt, release.Cause = t.task.ID, t.number, state.Moved
 	if err := w.report(ctx, state.ReleaseTasks{Releases: []state.Release{release}, At: w.cfg.Now().UTC()}); err != nil {
 		w.log.InfoContext(ctx, "task's report was not accepted", "task", t.task.ID, "attempt", t.number, "err", err)
 	}

@@ -245,6 +245,9 @@ func (h *Host) newsFor(helper state.Node) wire.News {
 	news := wire.News{
 		Name: helper.Name, Addresses: h.cfg.Addresses(), Builds: h.cfg.Builds(), Busy: view.CountJobs("", state.Running)+view.CountJobs("", state.Queued) > 0,
 	}
+	if h.cfg.Idle != nil {
+		news.Idle = h.cfg.Idle(helper.ID)
+	}
 	if h.cfg.NameURL != "" {
 		news.Addresses = append(news.Addresses, h.cfg.NameURL)
 	}

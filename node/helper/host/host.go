@@ -18,6 +18,7 @@ import (
 	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/node/convert/encode"
 	"malla/node/convert/worker"
@@ -39,6 +40,7 @@ type Config struct {
 	Encoder    *encode.Encoder // nil without FFmpeg
 	Reserve    func(bytes int64) (release func(), err error)
 	Builds     func() uint64
+	Idle       func(state.NodeID) *api.Idle // why a helper has no work; may be nil
 	Processors int
 	Scratch    string
 

@@ -138,7 +138,7 @@ func (r remote) run(ctx context.Context, l worker.Loan, t encode.Task, o *order)
 	if err != nil {
 		return report, err
 	}
-	o.Key, o.Ticket, o.Threads, o.Urgency = digest(work), rand.Text(), t.Threads, t.Urgency
+	o.Key, o.Ticket, o.Threads, o.Urgency, o.NeedsFonts = digest(work), rand.Text(), t.Threads, t.Urgency, t.NeedsFonts
 	o.input, o.moved, o.deliveries, o.ended = file, l.Moved, make(chan delivery), make(chan struct{})
 	defer close(o.ended)
 	defer r.session.list(o)()

@@ -58,6 +58,8 @@ type Order struct {
 	// These may differ for the same key.
 	Threads int            `json:"threads"`
 	Urgency ffmpeg.Urgency `json:"urgency"`
+
+	NeedsFonts bool `json:"needs_fonts,omitempty"`
 }
 
 // Limits in bytes.
@@ -80,7 +82,7 @@ func (o Order) Task() (encode.Task, error) {
 	if err := checkWords(reflect.ValueOf(o.Info), "info"); err != nil {
 		return encode.Task{}, err
 	}
-	t := encode.Task{Request: request, Score: o.Score, Replaces: o.Replaces}
+	t := encode.Task{Request: request, Score: o.Score, Replaces: o.Replaces, NeedsFonts: o.NeedsFonts}
 	t.Info, t.MaxBytes, t.Threads, t.Urgency = o.Info, min(o.MaxBytes, ffmpeg.DefaultMaxBytes), o.Threads, min(max(o.Urgency, ffmpeg.Background), ffmpeg.Quick)
 	t.Info.Created, t.Findings.LongLeadIn = o.Created, o.LongLeadIn
 	return t, nil
@@ -165,7 +167,7 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 	switch f := r.Failure; {
 	case f != nil:
 		told := &ffmpeg.Error{Kind: ffmpeg.Unexpected, Msg: Line(f.Msg), Log: ffmpeg.LogText(f.Log), Crashed: f.Crashed}
-		if f.Kind == ffmpeg.Starved || f.Kind == ffmpeg.Mismatch || f.Kind == ffmpeg.Stalled { // no other changes what happens next
+		if slices.Contains([]ffmpeg.Kind{ffmpeg.Starved, ffmpeg.Mismatch, ffmpeg.Stalled, ffmpeg.NoFont}, f.Kind) { // no other changes what happens next
 			told.Kind = f.Kind
 		}
 		if told.Msg == "" {

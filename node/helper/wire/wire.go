@@ -15,6 +15,7 @@ import (
 	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/httpapi/api"
 	"malla/node/ffmpeg"
 )
 
@@ -82,8 +83,10 @@ type News struct {
 	Name      string   `json:"name,omitempty"`      // of the helper in the mesh
 	Addresses []string `json:"addresses,omitempty"` // URLs of the hosts
 	Seeds     []string `json:"seeds,omitempty"`     // their gossip addresses, only for a helper that knows the secret
-	Builds    uint64   `json:"builds,omitempty"`    // of the host; see [ffmpeg.Runner.Builds]
+	Builds    uint64   `json:"builds,omitempty"`    // of the host, for older helpers; see [ffmpeg.Runner.Builds]
 	Busy      bool     `json:"busy,omitempty"`      // the mesh is converting
+
+	Idle *api.Idle `json:"idle,omitempty"` // why the helper has no work all the same
 }
 
 // A Load describes a helper's machine.
