@@ -15,6 +15,7 @@ import (
 
 	client "malla/httpapi/cli"
 	"malla/node"
+	"malla/node/awake"
 	local "malla/node/cli"
 )
 
@@ -50,7 +51,7 @@ func main() {
 	}
 	env := client.NewEnv(ctx)
 	env.Shell, env.LocalURL, env.StartNode = local.ShellToken, node.LocalURL, local.StartTempNode
-	env.StartInvitingNode = local.StartInvitingNode
+	env.StartInvitingNode, env.StayAwake = local.StartInvitingNode, awake.While
 	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))

@@ -24,6 +24,9 @@ import (
 // The test binary plays the program where it is told to.
 func TestMain(m *testing.M) {
 	if os.Getenv("MALLA_TEST_MAIN") != "" {
+		if os.Getenv("MALLA_ALLOW_SLEEP") == "" {
+			os.Setenv("MALLA_ALLOW_SLEEP", "true") // tests leave the machine's power management alone
+		}
 		main()
 	}
 	os.Exit(m.Run())

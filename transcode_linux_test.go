@@ -248,3 +248,26 @@ func TestTranscodeAloneAllowsANewHardLinkButNoEditBehindIt(t *testing.T) {
 		}
 	}
 }
+
+func TestTranscodeKeepsTheMachineAwakeUnlessToldOtherwise(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	home := t.TempDir()
+	song, asked := filepath.Join(home, "a.wav"), filepath.Join(home, "asked")
+	inhibitor := "#!/bin/sh\necho \"$1\" >>'" + asked + "'\nexec cat\n"
+	for _, err := range []error{nodetest.Song(t.Context(), song, 1), os.WriteFile(filepath.Join(home, "systemd-inhibit"), []byte(inhibitor), 0o700)} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, flag := range []string{"--overwrite", "--allow-sleep"} {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "transcode", song, filepath.Join(home, flag+".flac"), flag)
+		cmd.Env = []string{"MALLA_TEST_MAIN=1", "MALLA_ALLOW_SLEEP=false", "HOME=" + home, "PATH=" + home + ":" + os.Getenv("PATH")}
+		if said, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, said)
+		}
+		if got, _ := os.ReadFile(asked); string(got) != "--what=sleep\n" {
+			t.Errorf("after %s: got the locks %q, want only that of the first command", flag, got)
+		}
+	}
+}

@@ -148,5 +148,5 @@ func environment(t *testing.T, dir string) []string {
 		}
 		env = append(env, name+"="+strings.TrimSpace(string(path)))
 	}
-	return append(env, "HOME="+dir, "XDG_CONFIG_HOME="+dir+"/.config", "XDG_CACHE_HOME="+dir+"/cache", "MALLA_ADVERTISE=127.0.0.1")
+	return append(env, "HOME="+dir, "XDG_CONFIG_HOME="+dir+"/.config", "XDG_CACHE_HOME="+dir+"/cache", "MALLA_ADVERTISE=127.0.0.1", "MALLA_ALLOW_SLEEP=true")
 }

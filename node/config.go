@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -93,6 +94,9 @@ type Config struct {
 	Logger  *slog.Logger
 
 	CheckLog func(dir string) (aside []string, err error) // checks the Raft log at startup, see [CheckLogIn]; nil: check in this process
+
+	// StayAwake prevents idle sleep whenever busy returns true, until ctx ends; nil: the machine may sleep.
+	StayAwake func(ctx context.Context, busy func() bool) error
 
 	Timing Timing
 }

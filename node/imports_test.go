@@ -18,7 +18,7 @@ import (
 // mayImport: folder -> the folders of malla that its code may import. Tests may
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
-	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
+	"":                      {"node", "node/awake", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
 	"node/input":            {"node/input/sparse", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "blobs/inplace", "cluster/state"},
 	"node/probe":            {"node/input", "node/input/arriving", "node/ffmpeg", "node/media", "blobs", "cluster/state"},
 	"node/filecheck":        {"node/convert/damage", "node/ffmpeg", "httpapi/api"}, // api for the form of a result
@@ -26,8 +26,8 @@ var mayImport = map[string][]string{
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
 	"node":                  {"node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
-	"node/cli":              {"node", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
-	"node/library/sidecar":  {"node/media"},                                                                                                                 // for texts in old encodings
+	"node/cli":              {"node", "node/awake", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
+	"node/library/sidecar":  {"node/media"},                                                                                                                               // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/pipeline":         {"cluster/state"},
 	"node/library/naming":   {},
@@ -57,6 +57,7 @@ var mayImport = map[string][]string{
 	"node/mpegts":       {},             // a form of files
 	"node/ssdp":         {},             // a way to be found in a network
 	"node/input/sparse": {"node/media"}, // only for Span
+	"node/awake":        {},             // what the systems can do against idle sleep
 	"node/certs":        {"cluster/state"},
 	"node/ffmpeg":       {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":        {}, // what is in a file, for whoever has its bytes

@@ -107,6 +107,7 @@ type Node struct {
 	worker      *worker.Worker
 	previews    *previews.Generator // nil without FFmpeg
 	streams     *stream.Streams
+	checker     *fileChecker
 	leader      *leader
 	api         *httpapi.API
 	organizer   *organizer.Organizer
@@ -483,7 +484,7 @@ func (n *Node) openAPI() error {
 		Version:  n.cfg.Version,
 		Logger:   n.log,
 	})
-	checker := newFileChecker(n)
+	n.checker = newFileChecker(n)
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion:    convert.CheckConversion,
 		PlanConversion:     n.planner.DryRun,
@@ -526,7 +527,7 @@ func (n *Node) openAPI() error {
 		BeginEarly:     n.prober.BeginEarly,
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,
-		Checker:        checker,
+		Checker:        n.checker,
 		CheckWritable:  folderChecks{n}.checkWritable,
 		TooFew:         n.replica.Uncopied,
 		Wanted:         n.requestPreviews,
@@ -574,7 +575,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("GET "+overruledPath, http.HandlerFunc(n.serveOverruled))
 	n.link.Handle("GET "+historyPath, http.HandlerFunc(n.serveHistory))
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
-	n.link.Handle("POST "+checkPath, checker)
+	n.link.Handle("POST "+checkPath, n.checker)
 	n.link.Handle("GET "+folderCheckPath, folderChecks{n})
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
@@ -618,6 +619,7 @@ func (n *Node) openAPI() error {
 // Start starts the node: first the link, so that other nodes can reach it, then the cluster and the
 // background loops, and last the API.
 func (n *Node) Start() error {
+	n.life.run("stay awake", n.stayAwake)
 	if n.helper != nil {
 		n.startHelper()
 		return nil

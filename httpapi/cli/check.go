@@ -7,6 +7,7 @@ type CheckCmd struct {
 	Remote
 	Paths []string `arg:"" name:"path" help:"Files or folders on this machine. They are never changed."`
 	Again bool     `help:"Also read the files that have not changed since their last check."`
+	SleepFlag
 }
 
 // Help is shown by --help.
@@ -34,5 +35,6 @@ func (c CheckCmd) Run(env *Env) error {
 	if s != nil && s.account.Token != "" {
 		opts.Mesh = s.Client
 	}
+	defer c.stayAwake(env, alwaysBusy)()
 	return check.Run(env.ctx, opts)
 }

@@ -112,6 +112,8 @@ type Env struct {
 
 	StartInvitingNode func(ctx context.Context, key string) (TempNode, error) // like StartNode, for --invite
 
+	StayAwake func(ctx context.Context, busy func() bool) error // prevents idle sleep whenever busy returns true, until ctx ends; nil if unsupported
+
 	ctx      context.Context // cancels the commands
 	sessions []*session      // opened by commands
 }

@@ -46,6 +46,7 @@ type ShrinkFolderCmd struct {
 
 	Flags    kong.Plugins `embed:""` // one for each option that loses nothing unnamed, see [New]
 	Priority string       `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
+	SleepFlag
 
 	known api.Conversions
 }
@@ -99,6 +100,7 @@ func (c ShrinkFolderCmd) Run(env *Env) (err error) {
 			err = errors.Join(err, node.Stop(shrinker.Resumable() || env.ctx.Err() != nil))
 		}
 	}()
+	defer c.stayAwake(env, shrinker.Busy)()
 
 	switch {
 	case c.Undo:

@@ -34,6 +34,7 @@ type TranscodeCmd struct {
 
 	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" group:"expert" help:"Set any other option that the mesh supports. Can be repeated."`
 	Priority string            `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
+	SleepFlag
 
 	known        api.Conversions // for the help, and for a temporary node
 	savedOptions string          // of a preset that is not built in, and so can change
@@ -103,6 +104,7 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 		return err
 	}
 
+	defer c.stayAwake(env, alwaysBusy)()
 	mesh, code := transcode.Mesh{Client: s.Client}, ""
 	if s.Client == nil {
 		node, failed := startNode(env, s, local.ShortHash(local.Key(c.Source), local.Key(c.Destination)), c.Invite && !c.DryRun)

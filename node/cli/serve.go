@@ -19,6 +19,7 @@ import (
 	"malla/cluster/cgroup"
 	"malla/httpapi/cli"
 	"malla/node"
+	"malla/node/awake"
 )
 
 // serveCmd runs a node.
@@ -50,6 +51,7 @@ type serveCmd struct {
 	Copies          int      `default:"3" env:"MALLA_COPIES" help:"Number of copies of each chunk, on different nodes. Initial value for a new mesh; change it later with malla settings."`
 	Ack             string   `default:"majority" enum:"majority,all" env:"MALLA_ACK" help:"Copies that must be on disk before the mesh acknowledges an upload: majority or all. With all, the mesh refuses uploads while fewer nodes than copies are running. Initial value for a new mesh; change it later with malla settings."`
 	Slots           int      `default:"-1" env:"MALLA_SLOTS" placeholder:"CORES" help:"Number of tasks that this node runs at once; 0 for none. Default: one for each core that it may use."`
+	AllowSleep      bool     `env:"MALLA_ALLOW_SLEEP" help:"Let this computer go to sleep while the node has work."`
 	Name            string   `env:"MALLA_NAME" help:"Name of the node, unique in the mesh. If empty, the host name, with a number if that is taken. A node with an empty data directory and the name of a stopped node replaces that node."`
 	Zone            string   `env:"MALLA_ZONE" help:"Location of the node, such as a building. The mesh puts copies into different zones."`
 	PublicURL       string   `name:"public-url" env:"MALLA_PUBLIC_URL" placeholder:"URL" help:"Public URL of the mesh, used in shared links. Initial value for a new mesh; change it later with malla settings."`
@@ -108,6 +110,9 @@ func (c serveCmd) Run(ctx context.Context, program kong.Vars, line *kong.Context
 		return node.InvalidSetting(err)
 	}
 	cfg.Given = explicitFlags(line)
+	if !c.AllowSleep {
+		cfg.StayAwake = awake.While
+	}
 	stop, err := sendTraces(ctx, cfg.Name, cfg.Version, cfg.Logger)
 	if err != nil {
 		return node.InvalidSetting(err)

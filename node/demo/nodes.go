@@ -78,11 +78,12 @@ func (d *demo) addresses() (addrs []string, err error) {
 	return addrs, nil
 }
 
-// environment is ours without the variables that configure a node or make it report to others.
+// environment is ours without the variables that configure a node or make it report to others. A demo is no reason to stay awake.
 func environment() []string {
-	return slices.DeleteFunc(os.Environ(), func(e string) bool {
+	env := slices.DeleteFunc(os.Environ(), func(e string) bool {
 		return strings.HasPrefix(e, "MALLA_") || strings.HasPrefix(e, "OTEL_") || strings.HasPrefix(e, "NOTIFY_SOCKET=")
 	})
+	return append(env, "MALLA_ALLOW_SLEEP=true")
 }
 
 // slots returns how many segments a node converts at once. Each uses one processor.

@@ -30,9 +30,21 @@ func confine(pid int, c child) {
 	if !c.keepPriority {
 		_ = windows.SetPriorityClass(child, priorityClass(c.priority()))
 	}
+	stopPowerThrottling(child)
 	if job, err := ourJob(); err == nil {
 		_ = windows.AssignProcessToJobObject(job, child)
 	}
+}
+
+var setProcessInformation = windows.NewLazySystemDLL("kernel32.dll").NewProc("SetProcessInformation")
+
+// stopPowerThrottling lets a process use all cores at full speed. Otherwise Windows keeps one with a low priority or without a
+// window on the efficiency cores. Versions without power throttling refuse the call.
+func stopPowerThrottling(process windows.Handle) {
+	const processPowerThrottling, currentVersion, executionSpeed = 4, 1, 1
+	// PROCESS_POWER_THROTTLING_STATE: a bit that is set in control and not in state turns that kind of throttling off.
+	throttling := struct{ version, control, state uint32 }{version: currentVersion, control: executionSpeed}
+	_, _, _ = setProcessInformation.Call(uintptr(process), processPowerThrottling, uintptr(unsafe.Pointer(&throttling)), unsafe.Sizeof(throttling))
 }
 
 func priorityClass(u Urgency) uint32 {

@@ -11,6 +11,7 @@ import (
 // processes.
 func Program(t testing.TB) string {
 	t.Helper()
+	os.Setenv("MALLA_ALLOW_SLEEP", "true") // tests leave the machine's power management alone; t.Setenv refuses parallel ones
 	path := filepath.Join(t.TempDir(), "malla")
 	build := exec.CommandContext(t.Context(), "go", "run", "-exec", "cp", "malla", path) // unlike go build, it caches the linked program
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"malla/blobs/retry"
@@ -58,6 +59,7 @@ type Shrinker struct {
 	report  *reporter
 	hook    *hook
 	watches time.Duration // between passes; 0: there is only one
+	resting atomic.Bool   // it watches, and has no film to shrink
 
 	surveyor *survey.Surveyor // nil until it is needed
 	noFFmpeg bool
@@ -131,6 +133,9 @@ func (s *Shrinker) Close() error {
 // Resumable reports whether the mesh has kept work that the same command would use.
 func (s *Shrinker) Resumable() bool { return s.replacer != nil && s.replacer.Resumable() }
 
+// Busy reports whether it does more than watch for new films. It may be called from any goroutine.
+func (s *Shrinker) Busy() bool { return !s.resting.Load() }
+
 // prepare checks what only shrinking needs.
 func (s *Shrinker) prepare() (err error) {
 	if _, err := os.Lstat(s.root); err != nil {
@@ -185,6 +190,7 @@ func (s *Shrinker) Watch(ctx context.Context, every time.Duration) error {
 			s.rootInfo = info
 		}
 		err := s.pass(ctx)
+		s.resting.Store(true)
 		switch code, text := exit.Explain(cmp.Or(err, context.Canceled)); {
 		case ctx.Err() != nil:
 			return ctx.Err()

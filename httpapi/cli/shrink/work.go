@@ -60,6 +60,7 @@ func (s *Shrinker) shrinkAll(ctx context.Context, films []*film) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
+	s.resting.Store(false)
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	defer s.report.show(ctx, films, s.nodes)()

@@ -108,7 +108,7 @@ func (m *machine) serve(flags ...string) *machine {
 func (m *machine) start(args ...string) *machine {
 	args = append([]string{"netns", "exec", m.space, m.program}, args...)
 	var err error
-	m.proc, err = process.Start("ip", args, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + m.dir}, filepath.Join(m.dir, "log"))
+	m.proc, err = process.Start("ip", args, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + m.dir, "MALLA_ALLOW_SLEEP=true"}, filepath.Join(m.dir, "log"))
 	m.check(err)
 	return m
 }

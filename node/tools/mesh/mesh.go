@@ -342,7 +342,7 @@ func (m *Mesh) joining(i int) []string {
 
 // environment is ours without what would change a node behind our back.
 func (m *Mesh) environment(i int) []string {
-	var env []string
+	env := []string{"MALLA_ALLOW_SLEEP=true"}
 	for _, e := range os.Environ() {
 		if !strings.HasPrefix(e, "MALLA_") {
 			env = append(env, e)
