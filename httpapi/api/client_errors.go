@@ -25,7 +25,8 @@ func IsDenied(err error) bool { return StatusOf(err) == http.StatusForbidden }
 
 // IsUnknownRoute reports whether err is what an older node answers to a request that it does not know.
 func IsUnknownRoute(err error) bool {
-	return IsNotFound(err) || StatusOf(err) == http.StatusMethodNotAllowed
+	p, ok := errors.AsType[*Problem](err)
+	return ok && !p.fromProxy && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed)
 }
 
 // maxOutage is how long a client waits for a mesh that stopped answering, as in a restart or an election.

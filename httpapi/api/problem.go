@@ -20,6 +20,8 @@ type Problem struct {
 	SetupNeeded bool `json:"setup_needed,omitempty"` // with 401: the mesh has no administrator yet
 
 	RetryAfter time.Duration `json:"-"` // when to try again; sent as a header
+
+	fromProxy bool // or from any other server that is not malla
 }
 
 // ProblemType is the prefix of every problem type. The kind follows it.

@@ -65,11 +65,11 @@ func (h *Helper) connect(ctx context.Context, asks bool) (*session, error) {
 	if found != nil {
 		return found, nil
 	}
-	return nil, explain(failed)
+	return nil, h.explain(failed)
 }
 
 // explain returns the most telling of the reasons why no address has worked.
-func explain(failed []dialled) error {
+func (h *Helper) explain(failed []dialled) error {
 	slices.SortFunc(failed, func(a, b dialled) int { return cmp.Compare(a.address, b.address) })
 	for _, telling := range []func(error) bool{
 		func(err error) bool { return errors.Is(err, ErrUnknown) },
@@ -84,7 +84,21 @@ func explain(failed []dialled) error {
 		reasons = append(reasons, fmt.Errorf("%s (%w)", d.address, d.err))
 	}
 	list := strings.TrimSuffix(strings.Repeat("%w, ", len(reasons)), ", ")
-	return fmt.Errorf("no node of the mesh can be reached: "+list+". Start one, and open that port in its firewall", reasons...)
+	unreached := fmt.Errorf(list, reasons...)
+	if !h.isJoining() { // the way there has worked
+		return fmt.Errorf("its mesh or command has stopped, or is out of reach: %w. This computer helps again when that is back", unreached)
+	}
+	if _, blocked := errors.AsType[wire.NoAnswer](unreached); blocked {
+		return fmt.Errorf("no node of the mesh can be reached: %w. Start one, and open that port in its firewall", unreached)
+	}
+	return fmt.Errorf("no node of the mesh can be reached: %w", unreached)
+}
+
+// isJoining reports whether the helper has a code or the secret, and no host has accepted that yet.
+func (h *Helper) isJoining() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return !h.welcomed && (h.cfg.Token != nil || h.cfg.Secret != nil)
 }
 
 var (

@@ -83,8 +83,11 @@ func Accept(ctx context.Context, w http.ResponseWriter, r *http.Request, own tls
 	return secure(ctx, socket, own, tls.Server)
 }
 
-// ErrNotUpgraded means that what answers at an address has no helpers: it is an older version of malla, or something else.
-var ErrNotUpgraded = errors.New("it does not accept convert-only nodes: all nodes of the mesh must be upgraded")
+// ErrNotUpgraded means that what answers at an address has no helpers: it is an older version of malla, or may be one.
+var ErrNotUpgraded = errors.New(meshNotUpgraded)
+
+// meshNotUpgraded is also the answer of a host whose mesh has older nodes, so it must not change.
+const meshNotUpgraded = "it does not accept convert-only nodes: all nodes of the mesh must be upgraded"
 
 // Dial opens a tunnel to the node or proxy with that URL. sockets may be nil. ctx limits only the handshake.
 func Dial(ctx context.Context, sockets transport.Sockets, base string, own tls.Certificate) (*Tunnel, error) {
@@ -109,28 +112,54 @@ func Dial(ctx context.Context, sockets transport.Sockets, base string, own tls.C
 	return secure(ctx, socket, own, tls.Client)
 }
 
+// A NoAnswer is an error of [Dial] that a firewall could cause.
+type NoAnswer struct{ error }
+
+func (e NoAnswer) Unwrap() error { return e.error }
+
+// A hangup may be [ErrNotUpgraded], as at the gossip port of an older node. It does not say so, because a forwarded port also
+// hangs up while its node is down.
+type hangup struct{}
+
+func (hangup) Error() string { return "it hangs up" }
+func (hangup) Unwrap() error { return ErrNotUpgraded }
+
+// indexHeader is in every answer of a node's API, also in releases without helpers.
+const indexHeader = "X-Malla-Index"
+
 // dialError says briefly why a WebSocket was not opened.
 func dialError(resp *http.Response, err error) error {
 	switch {
-	case resp == nil && (errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)): // as an older node's gossip port does
-		return fmt.Errorf("it hangs up: %w", ErrNotUpgraded)
-	case resp == nil && errors.Is(err, context.DeadlineExceeded):
-		return errors.New("no answer")
-	case resp == nil:
-		for errors.Unwrap(err) != nil {
-			err = errors.Unwrap(err)
-		}
-		return err
-	case resp.StatusCode == http.StatusUpgradeRequired:
-		return errors.New("a proxy there does not pass on WebSockets")
-	case resp.StatusCode >= http.StatusInternalServerError:
-		text, _ := io.ReadAll(resp.Body) // it has at most a kilobyte
-		if strings.HasPrefix(resp.Header.Get("Content-Type"), "text/plain") {
-			return errors.New(Line(string(text)))
-		}
-		return fmt.Errorf("status %d", resp.StatusCode)
+	case resp != nil:
+		return answerError(resp)
+	case errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET):
+		return hangup{}
+	case errors.Is(err, context.DeadlineExceeded):
+		return NoAnswer{errors.New("no answer")}
 	}
-	return fmt.Errorf("status %d: %w", resp.StatusCode, ErrNotUpgraded)
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return NoAnswer{err}
+}
+
+// answerError explains an answer that has not opened a WebSocket.
+func answerError(resp *http.Response) error {
+	body, _ := io.ReadAll(resp.Body) // it has at most a kilobyte
+	switch status := resp.StatusCode; {
+	case status == http.StatusUpgradeRequired:
+		return errors.New("a proxy there does not pass on WebSockets")
+	case status >= http.StatusInternalServerError && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/plain"):
+		return errors.New(Line(string(body)))
+	case status >= http.StatusInternalServerError, status == http.StatusTooManyRequests:
+		return fmt.Errorf("status %d", status)
+	case resp.Header.Get(indexHeader) != "", strings.Contains(string(body), meshNotUpgraded):
+		return fmt.Errorf("status %d: %w", status, ErrNotUpgraded)
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		return fmt.Errorf("status %d: a proxy there refuses this node, and must let %s pass without a login or a bot check", status, Path)
+	default:
+		return fmt.Errorf("status %d: what answers is not malla, so check the address, and that the node behind the proxy runs", status)
+	}
 }
 
 // HTTP2 returns the settings for the requests inside a tunnel. Pings find a dead line within ten seconds, and keep proxies
