@@ -34,7 +34,7 @@ type ShrinkFolderCmd struct {
 	Force     bool          `help:"With --purge, also delete originals whose result is gone or has changed."`
 	Interval  time.Duration `default:"1m" placeholder:"TIME" help:"How often --watch looks for new films. Default: 1m."`
 
-	Invite           bool `help:"Print a command with which other computers help to encode."`
+	Invite           bool `help:"Print a command with which other computers help to encode. In a mesh, they stay and convert for all users."`
 	AllowConvertOnly bool `help:"Let the convert-only nodes of your mesh encode too, as --invite does. You must trust their owners."`
 
 	Codec      []string `placeholder:"NAME" help:"Only films with one of these codecs, such as h264."`

@@ -24,7 +24,7 @@ type TranscodeCmd struct {
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
 	Strict      bool   `help:"Treat an incomplete result, as from a damaged source, as a failure, and do not save it."`
 	Estimate    bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
-	Invite      bool   `help:"Print a command with which other computers help to encode."`
+	Invite      bool   `help:"Print a command with which other computers help to encode. In a mesh, they stay and convert for all users."`
 	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
 	SubtitleFile      []string `sep:"none" placeholder:"FILE" group:"subtitles" help:"Add a text subtitle file as a track. To burn it in, add --burn-subtitles file. Can be repeated."`

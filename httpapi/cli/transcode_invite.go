@@ -59,6 +59,8 @@ func inviteHelpers(env *Env, s *session, code string) {
 			return
 		}
 		code = made.Code
+		fmt.Fprintf(env.Stderr, "A computer that you add stays in your mesh after this command. It converts, and so sees, the files of all users.\n"+
+			"To remove it: malla nodes forget NAME. The code works for a day, or until: malla nodes invite --revoke %.*s\n", shownID, sanitize(made.ID))
 	}
 	fmt.Fprintf(env.Stderr, "To add a computer, run there: malla serve --join %s\n", sanitize(code))
 }

@@ -23,6 +23,11 @@ func TestInviteInAMeshIsForAdministrators(t *testing.T) {
 			t.Fatalf("login: %d, %s, want code 0", code, said)
 		}
 		_, said, _ := r.run("", "transcode", r.at("b.wav"), r.at("b.flac"), "--invite")
+		if !strings.Contains(said, "stays in your mesh") || !strings.Contains(said, "all users") || !strings.Contains(said, "malla nodes forget NAME") {
+			t.Errorf("got %q, want to hear how long a computer stays, what it sees, and how to remove it", said)
+		}
+		_, revoke, _ := strings.Cut(said, "--revoke ")
+		r.ok("nodes", "invite", "--revoke", strings.Fields(revoke)[0])
 		for _, text := range []string{said, r.ok("nodes", "invite", "--convert-only", "--for", "48h", "--url", "https://media.example.org")} {
 			_, rest, _ := strings.Cut(text, "malla serve --join ")
 			line, _, _ := strings.Cut(rest, "\n")
