@@ -46,6 +46,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Progress:    cfg.Progress,
 		Missing:     cfg.Missing,
 		WaitsFor:    cfg.WaitsFor,
+		IdleNodes:   cfg.IdleNodes,
 		AudioBytes:  cfg.AudioBytes,
 		Check:       cfg.CheckConversion,
 		Extension:   a.extension,

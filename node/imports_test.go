@@ -187,7 +187,7 @@ var mayImport = map[string][]string{
 	"httpapi/cli/local":   {},
 	"httpapi/cli/screen":  {"httpapi/api"},
 
-	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
+	"node/tools/screenshots":         {"httpapi", "httpapi/api", "tools", "web"},                                  // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest", "node/nodetest/mediacache"},
 	"node/convert/plan/plantest":     {"node/media"},

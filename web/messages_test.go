@@ -70,3 +70,20 @@ func TestNotesAreTranslatedWithTheirArguments(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestIdleReasonsAreTranslated(t *testing.T) {
+	source, err := os.ReadFile("../httpapi/api/idle.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	codes := references(string(source), `IdleCode = "(\w+)"`)
+	for _, language := range []string{"en", "es"} {
+		texts := sources(t, ".js")["assets/js/i18n/"+language+"-progress.js"]
+		for _, entry := range []string{`'idle\.(\w+)':`, `'idle\.cure\.(\w+)':`} {
+			got := slices.DeleteFunc(references(texts, entry), func(code string) bool { return code == "text" })
+			if len(codes) == 0 || !slices.Equal(got, codes) {
+				t.Errorf("%s, %s: got %v, want %v", language, entry, got, codes)
+			}
+		}
+	}
+}

@@ -1,5 +1,7 @@
 package api
 
+import "strings"
+
 // Idle says why a connected node has no work although the mesh is converting.
 type Idle struct {
 	Code   IdleCode `json:"code"`
@@ -13,10 +15,16 @@ type IdleNode struct {
 	Idle
 }
 
+// String returns the reason and the cure.
+func (i Idle) String() string { return strings.TrimSpace(i.Reason + ". " + i.Cure) }
+
+// String returns sentences for people.
+func (n IdleNode) String() string { return n.Node + " has no work: " + n.Idle.String() }
+
 // IdleCode is the cause of an [Idle], for programs.
 type IdleCode string
 
-// The causes of an [Idle].
+// Values of Idle.Code.
 const (
 	IdleNoFFmpeg IdleCode = "no_ffmpeg"
 	IdleEncoder  IdleCode = "encoder"
@@ -40,11 +48,11 @@ var idleTexts = map[IdleCode][2]string{
 		"Install the same FFmpeg everywhere, choose H.264, or convert several films at once."},
 	IdleFont:     {"it lacks a font for these subtitles", "Install the same fonts everywhere."},
 	IdleDisk:     {"its disk has too little free space", "Free some space, or start it with a smaller --reserve."},
-	IdleMemory:   {"it has too little free memory", "Close other programs on it, or convert to a smaller picture."},
+	IdleMemory:   {"it has too little free memory", "Close other programs on it, or convert to a lower resolution."},
 	IdleLine:     {"its connection is too slow: the others finish before it would have the data", "Connect it by cable, or convert more films at once."},
 	IdleSpeed:    {"it is too slow: the others finish sooner without it", "It helps with longer films, or with more films at once."},
 	IdleHours:    {"it is outside its hours", "Change them with malla nodes hours."},
-	IdlePaused:   {"it is paused", "Run malla nodes resume."},
+	IdlePaused:   {"it is paused", "Resume it with malla nodes resume."},
 	IdleFailures: {"tasks have failed on it but not on other nodes", "Read its log. It is tried again later."},
 	IdleNotLent: {"this work is not given to convert-only nodes",
 		"A rule or malla shrink must allow them. Files with edited tags or subtitle files are shared only if they are split."},

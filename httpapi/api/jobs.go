@@ -135,6 +135,9 @@ func (j Job) failureCode() state.FailureCode {
 	return state.FailureCode(j.ErrorCode).OrInferred(j.Error)
 }
 
+// RemovedNode stands in a job for the name of any node that is no longer in the mesh.
+const RemovedNode = "removed node"
+
 // Task is the part of a job that runs on one node.
 type Task struct {
 	ID         string    `json:"task_id"`

@@ -31,6 +31,8 @@ type Worker struct {
 	// it gets no tasks: it is not responding, draining, paused or outside its hours, has no FFmpeg or no slots, or its disk accepts no files
 	CannotConvert bool `json:"cannot_convert,omitempty"`
 
+	Idle *Idle `json:"idle,omitempty"` // set if it has no work although the mesh is converting
+
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
 	Repair   *Repair  `json:"repair,omitempty"`   // data it still has to copy

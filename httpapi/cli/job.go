@@ -93,6 +93,9 @@ func jobFacts(j api.Job) [][]string {
 	if j.Segments > 0 {
 		add("Segments", fmt.Sprintf("%d of %d done", j.SegmentsDone, j.Segments))
 	}
+	for _, n := range j.IdleNodes {
+		add("Idle", n.String())
+	}
 	add("Not split", j.Whole)
 	add("Redone", j.Redone)
 	if j.Reused {

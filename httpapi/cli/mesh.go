@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,11 +105,31 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 		}
 		rows = append(rows, row)
 	}
-	if err := table(env.Stdout, rows); err != nil || strength.Text == "" {
+	if err := table(env.Stdout, rows); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(env.Stdout, "\n%s\n", sanitize(strength.Text))
+
+	var notes []string
+	for _, n := range nodes {
+		if text := idleText(n.Name, n.Idle); text != "" {
+			notes = append(notes, sanitize(text))
+		}
+	}
+	if strength.Text != "" {
+		notes = append(notes, sanitize(strength.Text))
+	}
+	if len(notes) > 0 {
+		_, err = fmt.Fprintf(env.Stdout, "\n%s\n", strings.Join(notes, "\n"))
+	}
 	return err
+}
+
+// idleText says why a node has no work. It is empty if the node has some, or if its state says why.
+func idleText(name string, idle *api.Idle) string {
+	if idle == nil || slices.Contains([]api.IdleCode{api.IdlePaused, api.IdleHours, api.IdleNoFFmpeg}, idle.Code) {
+		return ""
+	}
+	return api.IdleNode{Node: name, Idle: *idle}.String()
 }
 
 // StatusCmd shows the status of the mesh.
@@ -175,6 +196,11 @@ func (c StatusCmd) Run(env *Env) error {
 			q.Stats.Pending, q.Stats.Processing, q.Stats.Completed, q.Stats.Failed)})
 	}
 	rows = append(rows, availabilityRows(st.Workers.Workers)...)
+	for _, w := range st.Workers.Workers {
+		if text := idleText(w.ID, w.Idle); text != "" {
+			rows = append(rows, []string{"Idle", text})
+		}
+	}
 	return table(env.Stdout, append(rows, findings(st.Workers)...))
 }
 

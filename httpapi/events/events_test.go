@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/node/nodetest/poll"
@@ -246,5 +248,26 @@ func TestEventsOfTheTrashNeedTheReadScope(t *testing.T) {
 		if name, data = e.Next("media", "trash"); name != "media" {
 			t.Errorf("got %s %s, want only events of media", name, data)
 		}
+	}
+}
+
+func TestEventsTellWhenANodeHasNoWork(t *testing.T) {
+	var idle atomic.Pointer[[]api.IdleNode]
+	idle.Store(new([]api.IdleNode))
+	r := apitest.New(t, func(cfg *httpapi.Config) { cfg.IdleNodes = func() []api.IdleNode { return *idle.Load() } })
+	job := r.Queue("ana", "own.mp3")
+	r.Assign(job)
+	e := r.OpenEvents("/events", "ana")
+	e.Next("job")
+
+	for _, code := range []api.IdleCode{api.IdleMemory, api.IdleLine} {
+		idle.Store(&[]api.IdleNode{{Node: "laptop", Idle: code.Explained()}})
+		if _, got := e.Next("job"); !strings.Contains(got, `"idle_nodes":[{"node":"laptop","code":"`+string(code)) {
+			t.Errorf("got %s, want the laptop with %s", got, code)
+		}
+	}
+	r.Finish(job, "out")
+	if _, got := e.Next("job"); strings.Contains(got, "idle_nodes") {
+		t.Errorf("got %s, want no idle nodes in a job that has ended", got)
 	}
 }

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"fmt"
 	"maps"
 
 	"malla/cluster/state"
@@ -94,10 +95,11 @@ type shownProgress struct {
 	eta      int // whole seconds, plus 1; 0 if there is none
 	step     string
 	waiting  string
+	idle     string
 }
 
 func progressOf(j api.Job) shownProgress {
-	p := shownProgress{percent: j.Progress, step: j.Step, waiting: j.Waiting}
+	p := shownProgress{percent: j.Progress, step: j.Step, waiting: j.Waiting, idle: fmt.Sprint(j.IdleNodes)}
 	if j.ETA != nil {
 		p.eta = 1 + int(*j.ETA)
 	}

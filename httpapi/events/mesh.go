@@ -1,6 +1,7 @@
 package events
 
 import (
+	"encoding/json"
 	"fmt"
 
 	"malla/httpapi/api"
@@ -49,7 +50,11 @@ func (s *stream) staleEvents() []event {
 	return []event{{0, "mesh", now}}
 }
 
-func nodeText(n api.NodeStatus) string { return fmt.Sprint(nodes.ForUsers(n)) }
+// nodeText returns a text that changes with what users see of a node. Package fmt would print the addresses of its pointers.
+func nodeText(n api.NodeStatus) string {
+	text, _ := json.Marshal(nodes.ForUsers(n)) // it cannot fail
+	return string(text)
+}
 
 func (s *stream) stats() event {
 	stats := s.call.Nodes.Workers(s.call.Env.View())

@@ -122,7 +122,7 @@ func (s *Server) Masked(j api.Job) api.Job {
 	}
 	j.Result, j.InputSHA256, j.Metadata, j.RuleID = nil, "", nil, ""
 	j.Tasks, j.Notes, j.Whole, j.Redone, j.Waiting, j.Reused = nil, nil, "", "", "", false // these reveal the file's content and whether others have it
-	j.NoteDetails, j.Batch, j.ErrorCode = nil, "", ""
+	j.NoteDetails, j.IdleNodes, j.Batch, j.ErrorCode = nil, nil, "", ""
 	return j
 }
 

@@ -27,6 +27,7 @@ type Server struct {
 
 	// These may be nil.
 	AudioBytes  func(*state.Job) int64
+	IdleNodes   func() []api.IdleNode
 	Nodes       func() []api.NodeStatus
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	Preview     func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)

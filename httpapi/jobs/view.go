@@ -24,11 +24,19 @@ type Presenter struct {
 	readOnly   bool // there is no majority, so no task can finish
 	waiting    func(*state.Job) string
 	audioBytes func(*state.Job) int64 // may be nil
+	idle       []api.IdleNode         // sorted by name
 }
 
 // NewPresenter returns a [Presenter] with the progress and queue positions of the given jobs.
 func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*state.Job) Presenter {
-	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil, s.WaitingReasons(view), s.AudioBytes}
+	l := Presenter{
+		view: view, progress: s.progress.of(ctx, view, found), positions: s.queue.of(view, found), now: s.Env.Now(),
+		readOnly: s.Ready() != nil, waiting: s.WaitingReasons(view), audioBytes: s.AudioBytes,
+	}
+	if s.IdleNodes != nil && slices.ContainsFunc(found, func(j *state.Job) bool { return !j.Ended() }) {
+		l.idle = slices.SortedFunc(slices.Values(s.IdleNodes()), func(a, b api.IdleNode) int { return cmp.Compare(a.Node, b.Node) })
+	}
+	return l
 }
 
 // Job returns a job in API form, without its tasks.
@@ -74,6 +82,9 @@ func (l Presenter) Job(j *state.Job) api.Job {
 	}
 	if j.Temporary {
 		wire.InputSHA256, wire.Recipe = j.Input.Content.Blob.Checksum(), j.Recipe
+	}
+	if !j.Ended() {
+		wire.IdleNodes = l.idle
 	}
 	if j.Assigned != "" {
 		wire.AssignedWorker = nodeName(l.view, j.Assigned)
@@ -314,12 +325,12 @@ func taskFraction(k *state.Task, progress map[state.TaskID]api.TaskProgress) flo
 	return min(1, max(0, progress[k.ID].Fraction))
 }
 
-// nodeName returns the name of a node, or its ID if it was removed.
+// nodeName returns the name of a node, or [api.RemovedNode].
 func nodeName(view *state.View, id state.NodeID) string {
 	if n, ok := view.Worker(id); ok {
 		return n.Name
 	}
-	return string(id)
+	return api.RemovedNode
 }
 
 // PositionsTTL is how long queue positions are cached.

@@ -123,3 +123,16 @@ func quoted(s string) string { return fmt.Sprintf("%q", s) }
 func failTask(job, reason string, at time.Time) state.Command {
 	return state.FailTask{Task: state.TaskID(job + "-t"), Attempt: 1, Reason: reason, Final: true, At: at}
 }
+
+func TestJobShowsNoIDOfARemovedNode(t *testing.T) {
+	r := apitest.New(t)
+	job := r.Queue("ana", "a.wav")
+	r.Log.Must(t, state.AssignTasks{Assignments: []state.Assignment{{Task: state.TaskID(job + "-t"), Node: "n2"}}, At: r.Clock.Now()})
+	r.Finish(job, "out")
+	r.Log.Must(t, state.RemoveNode{ID: "n2", At: r.Clock.Now()})
+
+	got := apitest.Read[api.Job](r.Do(apitest.Request{Method: "GET", Path: "/jobs/" + job, As: "ana"}).Want(200))
+	if got.WorkerID != "removed node" || got.Tasks[0].Node != "removed node" {
+		t.Errorf("got %q for the job and %q for its task, want removed node", got.WorkerID, got.Tasks[0].Node)
+	}
+}

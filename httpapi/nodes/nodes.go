@@ -28,7 +28,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 			LoadScore: n.LoadScore, Success: n.Converted, Failed: n.Failed, UpdatedAt: api.WireTime(n.UpdatedAt),
 			Role: n.Role, Slots: n.Slots, MemoryTotal: api.Round2(float64(n.MemoryTotal) / 1e6), DiskFree: n.DiskFree, DiskTotal: n.DiskTotal,
 			Disk: n.Disk, Log: n.Log, Damaged: n.Damaged, Draining: n.Draining, Waits: n.Waits, Repair: n.Repair,
-			AsideUntil: api.WireTime(n.AsideUntil), CannotConvert: !canConvert(n) || n.Paused || n.OffHours, Availability: n.Availability,
+			AsideUntil: api.WireTime(n.AsideUntil), CannotConvert: !canConvert(n) || n.Paused || n.OffHours, Availability: n.Availability, Idle: n.Idle,
 		}
 		switch {
 		case n.State == "dead" || n.State == "left":
@@ -79,7 +79,7 @@ func (c call) listNodes() error {
 func ForUsers(n api.NodeStatus) api.NodeStatus {
 	return api.NodeStatus{
 		ID: n.ID, Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Draining: n.Draining, AsideUntil: n.AsideUntil, ClockOff: n.ClockOff, Since: n.Since,
-		Availability: n.Availability, Unreachable: n.Unreachable, NoNetwork: n.NoNetwork, Moved: n.Moved,
+		Availability: n.Availability, Idle: n.Idle, Unreachable: n.Unreachable, NoNetwork: n.NoNetwork, Moved: n.Moved, NoFFmpeg: n.NoFFmpeg,
 	}
 }
 

@@ -17,6 +17,7 @@ type Board struct {
 
 	files  []*File // oldest first
 	lanes  []*lane
+	roster roster
 	voters struct{ up, all int }
 	speed  float64  // of the last transfer, in bytes per second
 	events []string // that nobody has taken yet
@@ -74,6 +75,7 @@ func (b *Board) SetJob(f *File, job api.Job, now time.Time) {
 		f.Download = Transfer{}
 	}
 	b.updateLanes(f)
+	b.events = append(b.events, b.roster.noteJob(job)...)
 	if old.ID != job.ID { // all that it has is old news
 		return
 	}

@@ -38,6 +38,7 @@ func (b *Board) lane(name string) *lane {
 
 // SetNodes records the state of the mesh. Each node that can convert gets a lane.
 func (b *Board) SetNodes(nodes []api.NodeStatus) {
+	b.roster.noteNodes(nodes)
 	first := b.voters.all == 0
 	b.voters.up, b.voters.all = 0, 0
 	for _, n := range nodes {
@@ -219,6 +220,8 @@ func (b *Board) laneTable(now time.Time, width, height int) []string {
 			text = w.Text(now, taskWidth)
 		} else if text == "" && !l.isDown() && l.status.Tasks > 0 && now.Sub(l.busy) > stale { // its count of tasks lags behind
 			text = Styled(Dim, "other jobs")
+		} else if text == "" && l.status.Idle != nil {
+			text = Styled(Dim, Printable(l.status.Idle.Reason))
 		}
 		lines = append(lines, row(b.markOf(l.name).Symbol, shorten(l.name, nameWidth), l.state(), fmt.Sprintf("%4d", l.done+finished[l.name]), text))
 	}

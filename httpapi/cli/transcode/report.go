@@ -67,6 +67,8 @@ type Summary struct {
 	Seconds    float64        `json:"seconds"`
 	Nodes      map[string]int `json:"nodes"` // segments and whole files that each node encoded
 
+	IdleNodes []api.IdleNode `json:"idle_nodes,omitempty"` // those that did nothing
+
 	Estimated       int     `json:"estimated,omitzero"`
 	ExpectedSize    int64   `json:"expected_size_bytes,omitzero"`
 	ExpectedSeconds float64 `json:"expected_seconds,omitzero"` // one file after another
@@ -231,6 +233,9 @@ func (r *reporter) addNote(pair filePair, label, text string) {
 // summary prints the totals, and returns the failures. stopped is why the command ended early, if it did.
 func (r *reporter) summary(leftOut map[string]int, format string, stopped error) error {
 	r.total.LeftOut, r.total.Seconds = leftOut, api.Round2(time.Since(r.began).Seconds())
+	r.display.Update(func(b *screen.Board) {
+		r.total.Nodes, r.total.IdleNodes = b.WithoutRemoved(r.total.Nodes), b.TakeUnused()
+	})
 	if r.out.JSON {
 		r.out.PrintJSON(r.total)
 	}
@@ -261,6 +266,7 @@ func (s Summary) lines(saved float64) (lines []string) {
 	if len(s.Nodes) > 0 {
 		lines = append(lines, "Segments per node: "+listCounts(s.Nodes)+".")
 	}
+	lines = append(lines, screen.UnusedLines(s.IdleNodes)...)
 	if saved >= 1 {
 		lines = append(lines, outcome.SavedText(saved))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/web"
 )
 
@@ -49,6 +50,9 @@ func crowd(now time.Time) httpapi.WorkerStats {
 		}
 		if w.JobsInProgress > 0 {
 			w.Status = httpapi.Busy
+		}
+		if i == 2 {
+			w.Idle = new(api.IdleVersion.Explained())
 		}
 		if i == missing {
 			w = httpapi.Worker{ID: w.ID, Status: httpapi.Offline, Role: w.Role, Success: w.Success, UpdatedAt: now.Add(-42 * time.Second)}

@@ -42,6 +42,18 @@ export function refusalText(message) {
   return /^[A-Z]/.test(rest) ? localised(rest) : `${fieldText(field)}: ${localised(rest)}`;
 }
 
+/** @typedef {{code: string, reason: string, cure?: string}} Idle why a node has no work */
+
+/**
+ * Says why a node has no work, and what helps. A code that this page does not know yet stays in English.
+ * @param {string} node
+ * @param {Idle} idle
+ */
+export function idleText(node, { code, reason, cure = '' }) {
+  const texts = has('idle.' + code) ? { reason: t('idle.' + code), cure: t('idle.cure.' + code) } : { reason, cure };
+  return t('idle.text', { node, ...texts }).trim();
+}
+
 /** The labels that the nodes give to fields. @type {Map<string, string>} */
 export const fieldLabels = new Map();
 

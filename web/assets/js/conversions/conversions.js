@@ -18,6 +18,7 @@ import { ordered } from './joborder.js';
 import { Spread } from './lanes.js';
 import { Steps } from './steps.js';
 import { useTasks } from './tasks.js';
+import { localised } from '../nodetext.js';
 import { minute } from '../state.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
@@ -98,7 +99,7 @@ function Work({ job }) {
 function factsOf(job) {
   const facts = headway(job);
   const node = job.worker_id || job.assigned_worker;
-  if (node && !((job.segments ?? 0) > 1)) facts.push(t('jobs.onNode', { node }));
+  if (node && !((job.segments ?? 0) > 1)) facts.push(t('jobs.onNode', { node: localised(node) }));
   if (job.status === 'completed') {
     if (job.duration_seconds !== undefined) facts.push(t('jobs.took', { span: span(job.duration_seconds) }));
     if (job.time_saved_seconds) facts.push(t('jobs.saved', { span: span(Math.round(job.time_saved_seconds)) }));

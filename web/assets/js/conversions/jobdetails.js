@@ -172,7 +172,7 @@ function makeRow() {
       setText(result, resultText(task));
       badge.className = `badge ${looks[task.state] ?? ''}`;
       setText(badge, stateText(task));
-      setText(cells.node, task.node ?? '');
+      setText(cells.node, localised(task.node ?? ''));
       setText(cells.attempt, task.attempt > 0 ? decimal(task.attempt) : '');
       setText(cells.took, timeOf(task));
       cells.took.title = [task.cpu_seconds && t('job.cpu', { span: span(task.cpu_seconds) })].filter(Boolean).join('');
@@ -198,7 +198,9 @@ function timeOf(task) {
 function showTries(el, attempts) {
   el.hidden = attempts.length === 0;
   const texts = attempts.map(({ number, node, cause, reason }) =>
-    t('job.try', { n: decimal(number), node, cause: has('task.cause.' + cause) ? t('task.cause.' + cause) : cause, reason: localised(reason) }));
+    t('job.try', {
+      n: decimal(number), node: localised(node), cause: has('task.cause.' + cause) ? t('task.cause.' + cause) : cause, reason: localised(reason),
+    }));
   if ([...el.children].map((li) => li.textContent).join('\n') === texts.join('\n')) return;
   el.replaceChildren(...texts.map((text) => h('li', { text })));
 }

@@ -43,6 +43,7 @@ import { List } from '../store.js';
  * @property {number} [segments]
  * @property {number} [queue_position]
  * @property {string} [waiting_reason]
+ * @property {({node: string} & import('../nodetext.js').Idle)[]} [idle_nodes]
  * @property {number} [duration_seconds]
  * @property {number} [input_size_bytes]
  * @property {number} [output_size_bytes]

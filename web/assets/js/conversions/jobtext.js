@@ -2,7 +2,7 @@
 
 import { bytes, decimal, percent, span } from '../format.js';
 import { has, t } from '../i18n.js';
-import { localised, noteText } from '../nodetext.js';
+import { idleText, localised, noteText } from '../nodetext.js';
 
 const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
 
@@ -57,9 +57,10 @@ export function headway(job) {
   return words;
 }
 
-/** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks, except for flaws. */
+/** Notes on a job: why it waits, leaves a machine idle, was redone or was not split into segments, and what its output lacks, except for flaws. */
 export function remarks(job) {
   const said = job.waiting_reason ? [localised(job.waiting_reason)] : [];
+  if (job.status === 'processing') said.push(...(job.idle_nodes ?? []).map((idle) => idleText(idle.node, idle)));
   if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
   else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
   return [...said, ...(job.note_details?.filter((note) => !isFlawNote(job, note)).map(noteText) ?? job.notes ?? [])];

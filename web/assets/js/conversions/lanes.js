@@ -8,6 +8,7 @@
 import { h } from '../../vendor/preact/preact.js';
 import { decimal, listed } from '../format.js';
 import { has, t, tn } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { lengthOf, nodeOf, placed, segmentsOf } from './tasks.js';
 
 /** @typedef {import('./tasks.js').Task} Task */
@@ -44,7 +45,7 @@ function Lane({ name, all, lost, isOver }) {
   const isFetching = !done && own.length > 0 && own.every(({ task }) => task.fetching);
   const status = isFetching ? t('spread.fetching') : tn('spread.done', done);
   return h('li', { 'data-lane': name, 'data-lost': lost.at(-1)?.cause },
-    h('bdi', { class: name ? '' : 'muted' }, name || t(isOver ? 'spread.undone' : 'spread.waiting')),
+    h('bdi', { class: name ? '' : 'muted' }, localised(name) || t(isOver ? 'spread.undone' : 'spread.waiting')),
     h('svg', { viewBox: `0 0 ${length} 1`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
       gone.map((segment) => block(segment, 'lost')),
       own.map((segment) => [
@@ -68,8 +69,8 @@ function takeoverText(node, lost, isOver) {
   const [taken, open] = [tasks.filter(nodeOf), tasks.filter((task) => !nodeOf(task))];
   const heirs = [...new Set(taken.map(nodeOf))].sort();
   return [
-    t(has('takeover.cause.' + cause) ? 'takeover.cause.' + cause : 'takeover.cause.failed', { node }),
-    taken.length && tn('takeover.by', heirs.length, { nodes: listed(heirs), work: workText(taken) }),
+    t(has('takeover.cause.' + cause) ? 'takeover.cause.' + cause : 'takeover.cause.failed', { node: localised(node) }),
+    taken.length && tn('takeover.by', heirs.length, { nodes: listed(heirs.map(localised)), work: workText(taken) }),
     open.length && !isOver && t('takeover.open', { work: workText(open) }),
   ].filter(Boolean).join(' ');
 }

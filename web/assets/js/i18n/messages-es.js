@@ -369,4 +369,5 @@ export const fields = {
   input_file: 'Archivo',
   file: 'Archivo',
   url: 'URL',
+  'removed node': 'nodo eliminado',
 };

@@ -13,6 +13,7 @@ import { has, t, tn } from '../i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { place } from './meshlayout.js';
 import { DrainButton, ForgetButton, HoursButton, PauseButton, UndrainButton } from './nodeactions.js';
+import { idleText } from '../nodetext.js';
 import { Button, icon } from '../ui/components.js';
 
 /** @typedef {import('./findings.js').Finding} Finding */
@@ -39,6 +40,7 @@ import { Button, icon } from '../ui/components.js';
  * @property {string} [hours]
  * @property {string} [time_zone]
  * @property {boolean} [off_hours]
+ * @property {import('../nodetext.js').Idle} [idle]
  * @property {string} [draining]
  * @property {string} [waits] what draining is waiting for
  * @property {{chunks: number, bytes: number, seconds?: number}} [repair]
@@ -62,11 +64,15 @@ const full = 0.9; // CPU load above which a node counts as busy
 const isBusy = ({ status, cpu_load: cpu }) => status === 'busy' || (status === 'available' && cpu > full);
 
 /** Why a node does not convert although nothing is wrong, as the key of a text, or ''. @param {Worker} node */
-function idleReason({ status, convert_only: convertOnly, paused, off_hours: offHours }) {
+function idleReason({ status, convert_only: convertOnly, paused, off_hours: offHours, idle }) {
   if (status === 'offline') return convertOnly ? 'node.state.off' : '';
   if (paused) return 'node.state.paused';
-  return offHours && status !== 'busy' ? 'node.state.offHours' : '';
+  if (status === 'busy') return '';
+  return offHours ? 'node.state.offHours' : idle ? 'node.state.idle' : '';
 }
+
+/** Whether a node has no work for a reason that neither its badge nor a finding shows. @param {Worker} node */
+const hasIdleNote = ({ idle }) => idle !== undefined && !['paused', 'hours', 'no_ffmpeg'].includes(idle.code);
 
 /** A short status label for a node. @param {Worker} node @param {Finding} [trouble] */
 function stateOf(node, trouble) {
@@ -81,7 +87,7 @@ function stateOf(node, trouble) {
 const levelOf = (node, trouble) => trouble?.level ?? (idleReason(node) ? 'note' : node.status === 'offline' ? 'bad' : isBusy(node) ? 'busy' : 'good');
 
 /**
- * The diagram and the cards. In a large mesh, only nodes with problems and the selected node get a card.
+ * The diagram and the cards. In a large mesh, only nodes with problems or without work and the selected node get a card.
  * Convert-only nodes that are off are folded into one line, because there may be hundreds.
  * @param {{nodes: Worker[], findings: Finding[], isAdmin: boolean, done: () => void}} props
  */
@@ -95,7 +101,7 @@ export function Nodes({ nodes: all, findings, isAdmin, done }) {
   const isMany = nodes.length > few;
   const ill = nodes.filter((node) => ['bad', 'risk'].includes(levelOf(node, worst.get(node.worker_id)))).slice(0, inTrouble);
   const chosen = nodes.find((node) => node.worker_id === pressed.value);
-  const detailed = isMany ? [...new Set([chosen, ...ill])].flatMap((node) => node ?? []) : nodes;
+  const detailed = isMany ? [...new Set([chosen, ...ill, ...nodes.filter(hasIdleNote).slice(0, inTrouble)])].flatMap((node) => node ?? []) : nodes;
   return h('section', { class: 'dash-part', 'aria-labelledby': 'picture-title' },
     h('div', { class: 'dash-head' }, h('h2', { id: 'picture-title' }, t('picture.title')),
       isMany && h('p', { class: 'muted small' }, t('picture.hint')), isAdmin && h(AddMachineButton, null)),
@@ -168,6 +174,7 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
       close && h(Button, { icon: 'close', label: t('node.close', { name }), run: close }),
       has(role) && h('span', { class: 'small muted node-role' }, t(role))),
     h(Moving, { node }),
+    hasIdleNote(node) && node.idle && h('p', { class: 'notice node-idle' }, idleText(name, node.idle)),
     node.hours && h('p', { class: 'small muted node-hours' }, t('node.hours.are', { hours: node.hours, zone: node.time_zone ?? '' })),
     !isGone && h(Meters, { node }),
     h('footer', { class: 'small muted' },
