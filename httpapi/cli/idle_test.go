@@ -11,6 +11,7 @@ import (
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
+	"malla/node/nodetest/suite"
 )
 
 var slowLaptop = api.IdleNode{Node: "laptop", Idle: api.IdleSpeed.Explained()}
@@ -58,6 +59,18 @@ func TestIdleNodeIsExplainedOnceForAFolderAndInItsSummary(t *testing.T) {
 		_, said, code := r.run("", "transcode", r.at("in"), r.at("out"), "--format", "flac")
 		progress, summary, _ := strings.Cut(said, "Converted 2 files")
 		if code != 0 || strings.Count(progress, slowLaptop.String()) != 1 || !strings.Contains(summary, "laptop did not help: it is too slow") {
+			t.Errorf("got %d and\n%s\nwant the reason once, and again in the summary", code, said)
+		}
+	})
+}
+
+func TestIdleNodeIsExplainedByShrink(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.network = withSlowLaptop{r.network}
+		r.filmWithTracks("films/A.mkv")
+		_, said, code := r.run("", append([]string{"shrink", r.at("films")}, removingTracks...)...)
+		if code != 0 || strings.Count(said, slowLaptop.String()) != 1 || !strings.Contains(said, "laptop did not help: it is too slow") {
 			t.Errorf("got %d and\n%s\nwant the reason once, and again in the summary", code, said)
 		}
 	})

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 	"malla/httpapi/cli/exit"
 	"malla/httpapi/cli/shrink"
@@ -332,6 +333,29 @@ func TestShrinkWatchesForNewFilms(t *testing.T) {
 		}
 		lines, _ := r.shrinks(exit.Interrupted, append([]string{"--watch", "--interval", "2s"}, removingTracks...)...)
 		wantResults(t, lines, map[string]string{"First.mkv": "shrunk", "Second.mkv": "shrunk"})
+	})
+}
+
+func TestShrinkLetsTheMachineSleepWhileItOnlyWatches(t *testing.T) {
+	suite.Slow(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.filmWithTracks("films/First.mkv")
+		ctx, stop := context.WithTimeout(t.Context(), time.Hour)
+		defer stop()
+		var shrunkBeforeRest []originals.Kept
+		r.env.ctx, r.env.StayAwake = ctx, func(ctx context.Context, busy func() bool) error {
+			for busy() && retry.Sleep(ctx, time.Second) {
+			}
+			if ctx.Err() == nil {
+				shrunkBeforeRest, _, _ = originals.List(r.at("films"))
+			}
+			stop()
+			return ctx.Err()
+		}
+		r.shrinks(exit.Interrupted, append([]string{"--watch"}, removingTracks...)...)
+		if len(shrunkBeforeRest) != 1 {
+			t.Errorf("got %d films shrunk when the machine might sleep, want 1", len(shrunkBeforeRest))
+		}
 	})
 }
 

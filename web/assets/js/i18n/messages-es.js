@@ -338,6 +338,7 @@ export const messages = {
   'The encoder is so fast that splitting the video would take longer.': 'El codificador es tan rápido que dividir el vídeo tardaría más.',
   'The video is copied without encoding.': 'El vídeo se copia sin codificar.',
   'Audio is encoded in one piece: segments cannot be joined without gaps.': 'El audio se codifica de una pieza: los segmentos no se pueden unir sin huecos.',
+  'removed node': 'nodo eliminado',
 };
 
 /** The names of the API's fields. Those of settings and options are in the dictionary. */
@@ -369,5 +370,4 @@ export const fields = {
   input_file: 'Archivo',
   file: 'Archivo',
   url: 'URL',
-  'removed node': 'nodo eliminado',
 };

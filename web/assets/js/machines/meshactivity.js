@@ -7,6 +7,7 @@ import { h } from '../../vendor/preact/preact.js';
 import { bytes, dateTime, decimal, long, percent, span } from '../format.js';
 import { t } from '../i18n.js';
 import { headway, reductionText, statusLook, statusText } from '../conversions/jobtext.js';
+import { localised } from '../nodetext.js';
 import { LogButton } from '../conversions/logbutton.js';
 import { Empty, icon } from '../ui/components.js';
 
@@ -82,7 +83,7 @@ function Row({ job, isAdmin }) {
     h('td', { class: 'cell-status' },
       h('span', { class: `badge ${statusLook(job)}`, title: job.error }, isRunning ? `${statusText(job)} ${percent(done)}` : statusText(job)),
       isRunning && h('progress', { max: 1, value: done, 'aria-label': statusText(job) }), how && h('span', { class: 'small muted cell-how' }, how)),
-    cell('node', job.worker_id || job.assigned_worker || ''),
+    cell('node', localised(job.worker_id || job.assigned_worker || '')),
     cell('duration', job.duration_seconds === undefined ? '' : span(job.duration_seconds)),
     cell('reduction', reductionText(job)));
 }
