@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +21,9 @@ import (
 	"malla/cluster/cgroup"
 	"malla/cluster/joincode"
 	"malla/cluster/transport"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/problem"
 	"malla/node/convert/encode"
 	"malla/node/helper/host"
 	"malla/node/helper/wire"
@@ -48,13 +51,25 @@ func (n *Node) openHosting(api http.Handler) error {
 		if cfg.Invitation, err = n.openInvitation(); err != nil {
 			return err
 		}
-		cfg.API, cfg.Addresses, cfg.Port = nil, n.invitationURLs, uint16(portOf(n.invited.Addr()))
+		cfg.API, cfg.Addresses, cfg.Port = onlyStatus(api), n.invitationURLs, uint16(portOf(n.invited.Addr()))
 	}
 	cfg.NameURL = n.urlByName(cfg.Port)
 	n.host = host.New(cfg)
 	n.peers.helpers.host = n.host
 	n.link.Handle("GET "+helpersPath, http.HandlerFunc(n.peers.helpers.serve))
 	return nil
+}
+
+// onlyStatus passes on the requests of malla status, which is all that the helpers of a node for one command may ask.
+func onlyStatus(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet && (r.URL.Path == "/version" || r.URL.Path == "/workers/stats") {
+			next.ServeHTTP(w, r)
+			return
+		}
+		const why = "this node helps a single command, which has no web page, and answers only malla status"
+		problem.Write(w, api.StatusProblem(http.StatusNotFound, why), rand.Text())
+	})
 }
 
 // withHelpers returns a handler that gives the requests of helpers to the host. They need no HTTPS, since they bring their own TLS.

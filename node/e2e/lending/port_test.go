@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -57,6 +58,25 @@ func TestLendingServesOtherMachinesOnlyIfAsked(t *testing.T) {
 			}
 			check(t, laptop.Close())
 			cfg.Join = nil
+		}
+	})
+}
+
+func TestLendingToOneCommandShowsOnlyTheStatus(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Invite = filepath.Join(t.TempDir(), "invited.json") })
+		code, err := m.Node(0).InvitationCode(t.Context())
+		check(t, err)
+		laptop := m.Add(withCode(code.Text()), func(_ int, cfg *node.Config) { cfg.Invite = "" }).Client()
+
+		_, err = laptop.Version(t.Context())
+		check(t, err)
+		if stats, err := laptop.WorkerStats(t.Context()); err != nil || len(stats.Workers) != 2 {
+			t.Errorf("got %+v, %v, want both computers", stats.Workers, err)
+		}
+		if _, err := laptop.Login(t.Context(), "transcode", "a guess"); !api.IsNotFound(err) || !strings.Contains(err.Error(), "single command") {
+			t.Errorf("logging in: got %v, want a refusal that says why", err)
 		}
 	})
 }
