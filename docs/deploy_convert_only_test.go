@@ -175,7 +175,8 @@ func TestConvertersJoinAndLeave(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			data := t.TempDir()
 			env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "MALLA_") })
-			env = append(env, "MALLA_DATA="+data, "MALLA_HTTP="+nodetest.ReserveAddr(t), "MALLA_NO_DISCOVERY=true", "MALLA_RESERVE=64MB", "MALLA_ALLOW_SLEEP=true")
+			env = append(env, "MALLA_DATA="+data, "MALLA_HTTP="+nodetest.ReserveAddr(t), "MALLA_NO_DISCOVERY=true", "MALLA_RESERVE=64MB")
+			env = append(env, "MALLA_ALLOW_SLEEP=true")
 			for key, value := range c.env {
 				env = append(env, key+"="+regexp.MustCompile(`\bnode\d:7946\b`).ReplaceAllString(value, gossip))
 			}

@@ -310,9 +310,9 @@ var makeTestMedia = []string{"node/ffmpeg/ffmpegtest", "node/intros/introstest"}
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {
 	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" &&
-		from != "httpapi/cli/shrink" && from != "node/demo" &&
+		from != "httpapi/cli/shrink" && from != "node/demo" && from != "node/awake" &&
 		!slices.Contains(makeTestMedia, from) && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
-		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, " +
+		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, node/awake the system's inhibitor, " +
 			"cluster/raftlog one of its own to read a log that may be damaged, and commands the programs that their user names"
 	}
 	if only, listed := onlyIn[target]; listed {

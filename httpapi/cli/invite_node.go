@@ -103,7 +103,8 @@ func (c NodesInviteCmd) inviteConvertOnly(env *Env, s *session) error {
 		return err
 	}
 	if !c.JSON {
-		fmt.Fprintf(env.Stderr, "%s\nFor a convert-only node, run this on each computer before %s.\nIt connects to %s. It sees the films that it encodes, of all users.\n\n",
+		fmt.Fprintf(env.Stderr, "%s\nFor a convert-only node, run this on each computer before %s.\n"+
+			"It connects to %s. It sees the films that it encodes, of all users.\n\n",
 			kindsOfNode, formatTime(made.ExpiresAt), sanitize(strings.Join(made.Addresses, " or ")))
 		if !slices.ContainsFunc(made.Addresses, func(address string) bool { return !isLoopbackURL(address) }) {
 			fmt.Fprint(env.Stderr, "Warning: other computers cannot reach that address. Name one that they can reach with --url.\n\n")

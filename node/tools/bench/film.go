@@ -115,5 +115,6 @@ func (f filmFile) checkResult(ctx context.Context, path string) (float64, error)
 // cleanEnvironment returns our environment without settings of malla, and with its files in home.
 func cleanEnvironment(home string) []string {
 	env := slices.DeleteFunc(os.Environ(), func(e string) bool { return strings.HasPrefix(e, "MALLA_") })
-	return append(env, "HOME="+home, "XDG_CACHE_HOME="+filepath.Join(home, "cache"), "MALLA_CONFIG_DIR="+filepath.Join(home, "config"), "MALLA_ALLOW_SLEEP=true")
+	env = append(env, "MALLA_ALLOW_SLEEP=true")
+	return append(env, "HOME="+home, "XDG_CACHE_HOME="+filepath.Join(home, "cache"), "MALLA_CONFIG_DIR="+filepath.Join(home, "config"))
 }

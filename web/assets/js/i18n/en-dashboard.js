@@ -255,7 +255,8 @@ export default {
   'join.start': 'Then run:',
   'join.command': 'Command with the join code',
   'join.warning.storing': 'Treat the code like a password: it gives access to everything.',
-  'join.warning.convertOnly': 'Give the code only to people you trust: their computers see the films they encode for any user, but get no accounts or other files.',
+  'join.warning.convertOnly':
+    'Give the code only to people you trust: their computers see the films they encode, of any user, but no accounts or other files.',
   'join.valid': 'It works until {time} for any number of nodes, and is shown only once.',
   'join.loopback.storing': 'Other machines cannot reach {addresses}. Restart the nodes with their network address in --advertise, and in --peer and --gossip if you set those. Then create a new code.',
   'join.loopback.convertOnly': 'Other machines cannot reach {addresses}. Open this page at an address that they can reach, then create a new code.',

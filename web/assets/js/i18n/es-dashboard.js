@@ -255,7 +255,8 @@ export default {
   'join.start': 'Después, ejecuta:',
   'join.command': 'Comando con el código de unión',
   'join.warning.storing': 'Trata el código como una contraseña: da acceso a todo.',
-  'join.warning.convertOnly': 'Da el código solo a personas de confianza: sus equipos ven las películas que codifican, de cualquier usuario, pero no reciben cuentas ni otros archivos.',
+  'join.warning.convertOnly':
+    'Da el código solo a personas de confianza: sus equipos ven las películas que codifican, de cualquier usuario, pero no reciben cuentas ni otros archivos.',
   'join.valid': 'Sirve hasta las {time} para cualquier número de nodos y solo se muestra una vez.',
   'join.loopback.storing': 'Otros equipos no pueden conectarse a {addresses}. Reinicia los nodos con su dirección de red en --advertise, y en --peer y --gossip si los indicaste. Después, crea otro código.',
   'join.loopback.convertOnly': 'Otros equipos no pueden conectarse a {addresses}. Abre esta página en una dirección a la que tengan acceso y crea otro código.',
