@@ -34,7 +34,7 @@ type ShrinkFolderCmd struct {
 	Force     bool          `help:"With --purge, also delete originals whose result is gone or has changed."`
 	Interval  time.Duration `default:"1m" placeholder:"TIME" help:"How often --watch looks for new films. Default: 1m."`
 
-	Invite           bool `help:"Print a command with which other computers help to encode."`
+	Invite           bool `help:"Print a command with which other computers help to encode. In a mesh, they stay and convert for all users."`
 	AllowConvertOnly bool `help:"Let the convert-only nodes of your mesh encode too, as --invite does. You must trust their owners."`
 
 	Codec      []string `placeholder:"NAME" help:"Only films with one of these codecs, such as h264."`
@@ -46,6 +46,7 @@ type ShrinkFolderCmd struct {
 
 	Flags    kong.Plugins `embed:""` // one for each option that loses nothing unnamed, see [New]
 	Priority string       `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
+	SleepFlag
 
 	known api.Conversions
 }
@@ -99,6 +100,7 @@ func (c ShrinkFolderCmd) Run(env *Env) (err error) {
 			err = errors.Join(err, node.Stop(shrinker.Resumable() || env.ctx.Err() != nil))
 		}
 	}()
+	defer c.stayAwake(env, shrinker.Busy)()
 
 	switch {
 	case c.Undo:
