@@ -83,3 +83,44 @@ func TestMemoryEstimatesLimitSegmentsBeforeTheyUseAny(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestBuildsGiveAFilmToTheGroupThatFinishesFirst(t *testing.T) {
+	for _, row := range []struct {
+		name   string
+		laptop Node
+		films  int
+		want   string
+	}{
+		{"more slots prove nothing", Node{Slots: 4}, 1, "map[n1:2]"},
+		{"many more do", Node{Slots: 16}, 1, "map[pc:9]"},
+		{"it is slow", Node{Slots: 16, Pace: 12}, 1, "map[n1:2]"},
+		{"it is fast", Node{Slots: 2, Pace: 0.5}, 1, "map[pc:2]"},
+		{"its memory is full", Node{Slots: 16, Pace: 0.5, Memory: 0.99}, 1, "map[n1:2]"},
+		{"it takes the second film", Node{Slots: 2}, 2, "map[n1:2 pc:2]"},
+	} {
+		m := newMesh(t)
+		for i := range row.films {
+			m.film("ana", fmt.Sprint("f", i), 9)
+		}
+		row.laptop.ID, row.laptop.Helper, row.laptop.Builds = "pc", true, 2
+		if got := m.plannedOn(now, Node{ID: "n1", Slots: 2, Builds: 1, Pace: 1}, row.laptop); got != row.want {
+			t.Errorf("%s: got %s, want %s", row.name, got, row.want)
+		}
+	}
+}
+
+func TestBuildsLetAGroupThatReturnsContinue(t *testing.T) {
+	m := newMesh(t)
+	m.film("ana", "f", 9)
+	for _, task := range []string{"f-1", "f-2", "f-3", "f-4"} {
+		m.finish(task, "pc", time.Minute, 0)
+	}
+	desktop := Node{ID: "n1", Slots: 1, Builds: 1}
+	if got := m.plannedOn(now, desktop); got != "map[n1:1]" {
+		t.Errorf("while it is away: got %s, want no wait", got)
+	}
+	m.finish("f-5", "n1", time.Second, 0)
+	if got := m.plannedOn(now, desktop, Node{ID: "pc", Slots: 1, Helper: true, Builds: 2}); got != "map[pc:1]" {
+		t.Errorf("got %s, want the group with most of the film", got)
+	}
+}

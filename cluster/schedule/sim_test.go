@@ -40,7 +40,7 @@ type simulation struct {
 	bias      float64 // by which all costs are wrong; 0: none
 	lookahead float64 // see [simNode.progress]
 
-	duplicates, redone int
+	duplicates int
 }
 
 // simNode is a node that keeps to the worker's part of the lanes.
@@ -286,7 +286,6 @@ func (s *simulation) finishTask(task *simTask) {
 	k, _ := s.s.View().Task(task.ID)
 	sum := blobs.RefOf([]byte(task.ID))
 	if odd := s.oddSegments(&k); len(odd) > 0 {
-		s.redone += len(odd)
 		s.do(state.RedoParts{Task: task.ID, Attempt: task.Attempt, Parts: odd, At: s.at})
 	} else {
 		s.do(state.FinishTask{Task: task.ID, Attempt: task.Attempt, Began: task.began, At: s.at, Media: "out-" + state.MediaID(task.ID),

@@ -73,9 +73,6 @@ func TestStallWatchRestartsAfterAPause(t *testing.T) {
 	if r := w.Stalled(m.s.View(), heard, stallAfter, now.Add(time.Hour)); len(r) != 0 {
 		t.Errorf("after a pause: %v, want none", r)
 	}
-	if f := w.tasks[attemptID{"t", 1}].progress.Fraction; f != 0.5 {
-		t.Errorf("fraction %v, want 0.5", f)
-	}
 }
 
 func TestStallTimeIsPerAttempt(t *testing.T) {

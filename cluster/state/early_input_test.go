@@ -51,7 +51,7 @@ func imported(confirms blobs.Ref) AddTempFile {
 func TestEarlyTasksWaitForTheirBytesAndGetOneAttempt(t *testing.T) {
 	st := withEarlyJob(t)
 	st.wantDue("extract first")
-	st.ok(AssignTasks{Assignments: []Assignment{{"first", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "first", Node: "n1"}}, At: now})
 	st.ok(ReleaseTasks{Releases: []Release{{Task: "first", Attempt: 1, Cause: Moved}}, At: now})
 	st.finishTask("extract", "extracted", now)
 	st.ok(storedUpTo(2, 5))
@@ -121,7 +121,7 @@ func TestTempResultWithOneCopyKeepsItsParts(t *testing.T) {
 	}
 	st.ok(RetryJob{ID: "j", Owner: "u1", At: now})
 	st.wantDue("join")
-	st.ok(AssignTasks{Assignments: []Assignment{{"join", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "join", Node: "n1"}}, At: now})
 	st.ok(FinishTask{Task: "join", Attempt: 2, Output: content("again"), Media: "again", At: now})
 	st.ok(RemoveTempFiles{Owner: "u1", IDs: []MediaID{"again"}})
 	if v := st.s.View(); named(v, part) || named(v, content("of join").Blob.Ref) {

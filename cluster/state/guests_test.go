@@ -90,7 +90,7 @@ func TestGuestUploadIsNotAcceptedByRepeatingOrConvertingIt(t *testing.T) {
 	for _, id := range []MediaID{"sent", "red"} {
 		job := st.conversionBy("u1", id)
 		st.ok(job)
-		st.ok(AssignTasks{Assignments: []Assignment{{job.Tasks[0].ID, "n1"}}, At: now})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: job.Tasks[0].ID, Node: "n1"}}, At: now})
 		st.ok(FinishTask{Task: job.Tasks[0].ID, Attempt: 1, Output: content("from " + string(id)), Media: "from-" + id, At: now})
 	}
 	expectWords(t, "items of guests", st.itemsWhere(func(m *Media) bool { return m.Guest }), "from-sent sent")

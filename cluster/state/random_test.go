@@ -142,7 +142,7 @@ func (c chance) command(v *View) Command {
 	case 3:
 		var some []Assignment
 		for k := range v.TasksWaiting() {
-			some = append(some, Assignment{k.ID, "n1"})
+			some = append(some, Assignment{Task: k.ID, Node: "n1"})
 		}
 		return AssignTasks{Assignments: some, At: now}
 	case 4, 5:

@@ -8,7 +8,7 @@ func TestFaultyNodeIsPausedAndOnlyItsPartsAreRepeated(t *testing.T) {
 	st.ok(FinishTask{Task: "passed", Attempt: st.startAttempt("passed"), At: now})
 	st.startAttempt("running")
 	st.ok(FailTask{Task: "wrong", Attempt: st.startAttempt("wrong"), WrongPictures: true, At: now})
-	st.ok(AssignTasks{Assignments: []Assignment{{"wrong", "n2"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "wrong", Node: "n2"}}, At: now})
 	st.ok(FinishTask{Task: "wrong", Attempt: 2, Faulty: []NodeID{"n1"}, At: now})
 	st.wantTaskStates(Waiting, Waiting, Finished, Blocked)
 	st.refused(FinishTask{Task: "running", Attempt: 1, At: now}, Stale)

@@ -66,7 +66,7 @@ func TestConversionsEndWithTheRight(t *testing.T) {
 			job.Owner, job.Media, job.Album = "u2", "m1", told(album)
 			st.ok(job)
 			task := job.Tasks[0].ID
-			st.ok(AssignTasks{Assignments: []Assignment{{task, "n1"}}, At: now})
+			st.ok(AssignTasks{Assignments: []Assignment{{Task: task, Node: "n1"}}, At: now})
 			for _, c := range row.closing {
 				if r, is := c.(RemoveGrant); is && level < RevokeLevel {
 					r.At = time.Time{}
@@ -93,7 +93,7 @@ func TestOwnFilesAreConvertedToTheEnd(t *testing.T) {
 	st.ok(song("m1", "song.mp3", "sound"))
 	job := convert("j1")
 	st.ok(job)
-	st.ok(AssignTasks{Assignments: []Assignment{{job.Tasks[0].ID, "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: job.Tasks[0].ID, Node: "n1"}}, At: now})
 	st.ok(RemoveMedia{ID: "m1", Owner: "u1", Keep: time.Hour, At: now})
 	st.ok(FinishTask{Task: job.Tasks[0].ID, Attempt: 1, Output: content("made"), Media: "made", At: now})
 	if _, there := st.s.View().Media("made"); !there {
@@ -191,7 +191,7 @@ func TestRevokingAGrantFailsOnlyJobsThatNeededIt(t *testing.T) {
 			st.ok(st.conversionBy(user, id))
 		}
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"u3-red-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "u3-red-t", Node: "n1"}}, At: now})
 	failedWithout := func(g Grant) (ids []JobID) {
 		st.ok(RemoveGrant{Grant: g, At: now})
 		for j := range st.s.View().Jobs() {
@@ -213,7 +213,7 @@ func TestRevokingReachesJobsFromBeforeTheUpgrade(t *testing.T) {
 	st.refused(st.conversionBy("root", "m1"), NotFound)
 	st.ok(st.conversionBy("u2", "m1"))
 	st.raise()
-	st.ok(AssignTasks{Assignments: []Assignment{{"u2-m1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "u2-m1-t", Node: "n1"}}, At: now})
 	st.ok(RemoveMedia{ID: "m1", Owner: "u1", Keep: time.Hour, At: now})
 	st.ok(FinishTask{Task: "u2-m1-t", Attempt: 1, Output: content("made"), Media: "made", At: now})
 	expectSame(t, "state of the job", st.job("u2-m1").State, Failed)
@@ -230,7 +230,7 @@ func TestRevokingTheAdminRoleLowersOnlyThatUsersHighPriorities(t *testing.T) {
 		}
 		st.ok(CancelJob{ID: JobID(user + "-red"), Owner: user, At: now})
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"boss-blue2-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "boss-blue2-t", Node: "n1"}}, At: now})
 	st.ok(ChangeUser{User: "boss", Role: new(Member), At: now})
 	for user, high := range map[UserID]Priority{"boss": Normal, "root": High} {
 		st.ok(RetryJob{ID: JobID(user + "-red"), Owner: user, At: now})

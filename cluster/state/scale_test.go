@@ -75,7 +75,7 @@ func (l *large) grow(tb testing.TB, items, jobs int) {
 		m := n % (items - jobs/2)
 		task := TaskID(id("t", n))
 		l.do(tb, AddJob{ID: JobID(id("j", n)), Owner: UserID(id("u", m%users)), Media: MediaID(id("m", m)), Format: "webm", Recipe: fmt.Sprint("webm crf=32 speed=4 ", n), Tasks: []NewTask{{ID: task, Kind: Convert, Cost: 100, Class: "vp9"}}, At: now})
-		l.do(tb, AssignTasks{Assignments: []Assignment{{task, "n1"}}, At: now})
+		l.do(tb, AssignTasks{Assignments: []Assignment{{Task: task, Node: "n1"}}, At: now})
 		l.do(tb, FinishTask{Task: task, Attempt: 1, Output: film(items + n), Media: MediaID(id("o", n)), Usage: Usage{CPU: 1e9, Memory: 1 << 28, Units: 1e6}, At: now.Add(time.Duration(n) * time.Second)})
 	}
 }

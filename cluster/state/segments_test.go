@@ -26,7 +26,7 @@ func (st *story) film(id string) {
 // finish assigns a task and reports it done, with an output of that text.
 func (st *story) finish(task, node, text string) {
 	st.t.Helper()
-	st.ok(AssignTasks{Assignments: []Assignment{{TaskID(task), NodeID(node)}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: TaskID(task), Node: NodeID(node)}}, At: now})
 	k, _ := st.s.View().Task(TaskID(task))
 	st.ok(FinishTask{Task: k.ID, Attempt: k.Attempt, Output: content(text), Media: MediaID(task + "-out"), At: now, Usage: Usage{CPU: 4e9, Memory: 1 << 20, Units: 1e6}})
 }
@@ -53,7 +53,7 @@ func TestSegmentsAreAssembledWhenComplete(t *testing.T) {
 	st.film("j1")
 	st.finish("j1-1", "n1", "first")
 	st.finish("j1-2", "n2", "second")
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-j", "n1"}}, At: now}) // too early: passed over
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-j", Node: "n1"}}, At: now}) // too early: passed over
 	if k := st.task("j1-j"); k.State != Blocked {
 		t.Fatalf("the assembly is %s before the sound is there, want %q", k.State, Blocked)
 	}
@@ -79,7 +79,7 @@ func TestNotesAreAddedOnce(t *testing.T) {
 	job := convert("j1")
 	job.Notes = []string{"known"}
 	st.ok(job)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", Notes: []string{"known", "new", "new"}, At: now})
 	if j := st.job("j1"); fmt.Sprint(j.Notes) != "[known new]" {
 		t.Errorf("notes: %q", j.Notes)
@@ -93,13 +93,13 @@ func TestPartsThatDoNotFitAreDoneAgainWhole(t *testing.T) {
 	for _, part := range []string{"1", "2", "a"} {
 		st.finish("j1-"+part, "n1", part)
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-j", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-j", Node: "n1"}}, At: now})
 	again := ConvertWhole{Task: "j1-j", Attempt: 1, Reason: "a picture is missing", New: NewTask{ID: "j1-w", Kind: Convert}, At: now}
 	wrong := again
 	wrong.New.Kind = Segment
 	st.refused(wrong, Invalid)
 	st.ok(again)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-w", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-w", Node: "n1"}}, At: now})
 	twice := again
 	twice.Task, twice.New.ID = "j1-w", "j1-x"
 	st.refused(twice, Invalid)
@@ -123,7 +123,7 @@ func TestSegmentsAreReusedByARetry(t *testing.T) {
 	st.film("j1")
 	st.finish("j1-1", "n1", "first")
 	st.refused(RetryJob{ID: "j1", Owner: "u1", At: now}, Conflict)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-2", Node: "n1"}}, At: now})
 	st.ok(FailTask{Task: "j1-2", Attempt: 1, Reason: "damaged", Log: "line", Final: true, At: now})
 	if j := st.job("j1"); j.State != Failed {
 		t.Fatalf("job is %s, want %q", j.State, Failed)
@@ -137,7 +137,7 @@ func TestSegmentsAreReusedByARetry(t *testing.T) {
 		}
 	}
 	for n := range MaxAttempts - 1 { // tries before the retry do not count
-		st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: later})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-2", Node: "n1"}}, At: later})
 		st.ok(FailTask{Task: "j1-2", Attempt: n + 2, Reason: "busy", At: later})
 	}
 	if j := st.job("j1"); j.State != Running {
@@ -153,7 +153,7 @@ func TestPartsOfAFailedJobAreKeptForADay(t *testing.T) {
 	st.ok(song("m1", "a.mp3", "one"))
 	st.film("j1")
 	st.finish("j1-1", "n1", "first")
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-2", Node: "n1"}}, At: now})
 	st.ok(FailTask{Task: "j1-2", Attempt: 1, Reason: "damaged", Final: true, At: now})
 	part := content("first").Blob.Ref
 	if st.s.View().NeedsSweep(Sweep{At: now.Add(PartialOutputRetention)}) || !named(st.s.View(), part) {
@@ -217,7 +217,7 @@ func TestInputThatCrashesWorkersIsGivenUp(t *testing.T) {
 		st.ok(song("m1", "a.mp3", "one"))
 		st.ok(convert("j1"))
 		for n := 1; n <= row.bears; n++ {
-			st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", NodeID(fmt.Sprint("n", n%2+1))}}, At: now})
+			st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: NodeID(fmt.Sprint("n", n%2+1))}}, At: now})
 			st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: n, Cause: row.cause, Reason: "gone", Forgive: row.forgive}}, At: now})
 			want := Running
 			if n == row.bears {
@@ -232,7 +232,7 @@ func TestInputThatCrashesWorkersIsGivenUp(t *testing.T) {
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(convert("j1"))
 	for n := 1; n <= 2*MaxAttempts; n++ {
-		st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 		st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: n, Cause: Moved, Reason: "busy"}}, At: now})
 	}
 	if j := st.job("j1"); j.State != Running {
@@ -249,7 +249,7 @@ func TestKilledNodesAreNotHeldAgainstAFile(t *testing.T) {
 	attempt := 0
 	ends := func(cause Cause) time.Duration { // and a dead node is forgiven
 		attempt++
-		st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 		st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: attempt, Cause: cause, Reason: "gone", Forgive: cause == Lost}}, At: now})
 		k, _ := st.s.View().Task("j1-t")
 		return k.NotBefore.Sub(now)
@@ -273,7 +273,7 @@ func TestNodeThatFailsAloneIsSuspended(t *testing.T) {
 	fail := func(n int, at time.Time) {
 		id := fmt.Sprint("f", n)
 		st.ok(convert(id))
-		st.ok(AssignTasks{Assignments: []Assignment{{TaskID(id + "-t"), "n1"}}, At: at})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: TaskID(id + "-t"), Node: "n1"}}, At: at})
 		st.ok(FailTask{Task: TaskID(id + "-t"), Attempt: 1, Reason: "no room", At: at})
 	}
 	aside := func() time.Duration {
@@ -313,7 +313,7 @@ func TestRatesAreLearnedFromTasks(t *testing.T) {
 	if r, _ := st.s.View().Rate("x264"); r.CPU != 4_000_000 || r.Memory != 1<<20 || r.Samples != 1 {
 		t.Errorf("rate: %+v, want CPU 4_000_000 and Memory %v and Samples 1", r, 1<<20)
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-2", Node: "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-2", Attempt: 1, Output: content("second"), At: now, Usage: Usage{CPU: 8e9, Units: 1e6}})
 	if r, _ := st.s.View().Rate("x264"); r.CPU != 6_000_000 || r.Samples != 2 || r.Memory >= 1<<20 || r.Memory < 1<<19 {
 		t.Errorf("rate: %+v", r)

@@ -110,7 +110,7 @@ func TestLimitsOfAUser(t *testing.T) {
 	holds(60, 0, 0)
 	st.ok(convert("j2"))
 	st.refused(convert("j3"), Full) // while the first waits
-	st.ok(AssignTasks{Assignments: []Assignment{{"j2-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j2-t", Node: "n1"}}, At: now})
 	st.refused(convert("j3"), Full) // while it runs
 	st.ok(CancelJob{ID: "j2", Owner: "u1", At: now})
 	st.ok(convert("j3"))

@@ -18,7 +18,7 @@ func stagedFilm(t *testing.T) *story {
 
 // startAttempt assigns a task, and returns the number of the attempt.
 func (st *story) startAttempt(id TaskID) int {
-	st.ok(AssignTasks{Assignments: []Assignment{{id, "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: id, Node: "n1"}}, At: now})
 	return st.task(string(id)).Attempt
 }
 

@@ -224,14 +224,14 @@ func TestJobLifecycle(t *testing.T) {
 	st.refused(bad, NotFound)
 	st.ok(convert("j1"))
 	st.refused(convert("j1"), Conflict)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}, {"nothing", "n1"}}, At: now})
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n2"}}, At: now}) // an older plan: passed over
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}, {Task: "nothing", Node: "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n2"}}, At: now}) // an older plan: passed over
 	k, _ := st.s.View().Task("j1-t")
 	if k.Node != "n1" || k.Attempt != 1 {
 		t.Fatalf("task: %+v, want Node \"n1\" and Attempt 1", k)
 	}
 	st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: 1, Reason: "the node is gone"}}, At: now})
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n2"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n2"}}, At: now})
 	finish := FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", At: now}
 	st.refused(finish, Stale)
 	finish.Attempt = 2
@@ -265,7 +265,7 @@ func TestJobKeepsItsInput(t *testing.T) {
 	if !named(st.s.View(), input) {
 		t.Error("a deleted file may be collected while its conversion waits")
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	if !named(st.s.View(), input) {
 		t.Error("a deleted file may be collected while it is converted")
 	}
@@ -280,7 +280,7 @@ func TestFailures(t *testing.T) {
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(convert("j1"))
 	for n := 1; n <= MaxAttempts; n++ {
-		st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 		st.ok(FailTask{Task: "j1-t", Attempt: n, Reason: "boom", At: now})
 		k, _ := st.s.View().Task("j1-t")
 		if n < MaxAttempts && (k.State != Waiting || !k.NotBefore.After(now)) {
@@ -292,7 +292,7 @@ func TestFailures(t *testing.T) {
 		t.Errorf("job: %+v, want State %q and Error \"boom\"", j, Failed)
 	}
 	st.ok(convert("j2"))
-	st.ok(AssignTasks{Assignments: []Assignment{{"j2-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j2-t", Node: "n1"}}, At: now})
 	st.ok(FailTask{Task: "j2-t", Attempt: 1, Reason: "no audio", Final: true, At: now})
 	if j, _ := st.s.View().Job("j2"); j.State != Failed {
 		t.Errorf("a final failure left the job %s, want %q", j.State, Failed)
@@ -303,7 +303,7 @@ func TestCancel(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(convert("j1"))
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.refused(CancelJob{ID: "j1", Owner: "u2", At: now}, NotFound)
 	st.ok(CancelJob{ID: "j1", Owner: "u1", At: now})
 	for range st.s.View().TasksOn("n1") {
@@ -322,7 +322,7 @@ func TestNodes(t *testing.T) {
 	}
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(convert("j1"))
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.ok(RemoveNode{ID: "n1", At: now})
 	if k, _ := st.s.View().Task("j1-t"); k.State != Waiting {
 		t.Errorf("its task is %s, want %q", k.State, Waiting)
@@ -418,7 +418,7 @@ func TestReplayAndRestoreGiveTheSameState(t *testing.T) {
 	st.ok(AddShare{ID: "s1", Owner: "u1", Media: "m1", For: time.Hour, At: now})
 	st.ok(convert("j1"))
 	st.ok(convert("j2"))
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}, {"j2-t", "n2"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}, {Task: "j2-t", Node: "n2"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", At: now})
 	st.refused(convert("j1"), Conflict)
 	st.ok(RemoveMedia{ID: "m2", Owner: "u1"})
@@ -582,7 +582,7 @@ func TestJobsAreCounted(t *testing.T) {
 	for _, id := range []string{"j1", "j2", "j3"} {
 		st.ok(convert(id))
 	}
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.ok(CancelJob{ID: "j2", Owner: "u1", At: now})
 	restored := New()
 	var snapshot bytes.Buffer
@@ -611,7 +611,7 @@ func TestChangesOfBlobsAndItemsAreNoticed(t *testing.T) {
 	}{
 		{"an item is new", song("m1", "a.mp3", "one"), true, true},
 		{"a job reads it", convert("j1"), true, false},
-		{"a job begins", AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now}, false, false},
+		{"a job begins", AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now}, false, false},
 		{"it is linked", AddShare{ID: "s1", Owner: "u1", Media: "m1", For: time.Hour, At: now}, false, false},
 		{"an output is new", FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", At: now}, true, true},
 		{"an item goes", RemoveMedia{ID: "m1", Owner: "u1"}, true, true},

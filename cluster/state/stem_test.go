@@ -60,7 +60,7 @@ func TestNamesKeepTheirWords(t *testing.T) {
 	job := convert("j1")
 	job.Media, job.Stem = "m3", stem
 	st.ok(job)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m9", At: now})
 	if j, _ := st.s.View().Job("j1"); j.OutputName != name+"_converted.flac" {
 		t.Errorf("converted as %q, want %q", j.OutputName, name+"_converted.flac")

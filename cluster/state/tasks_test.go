@@ -17,7 +17,7 @@ func withFilmJob(t *testing.T) *story {
 // beginAttempt assigns a task to n1 and returns the number of the attempt.
 func (st *story) beginAttempt(task string, at time.Time) int {
 	st.t.Helper()
-	st.ok(AssignTasks{Assignments: []Assignment{{TaskID(task), "n1"}}, At: at})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: TaskID(task), Node: "n1"}}, At: at})
 	return st.task(task).Attempt
 }
 
@@ -98,7 +98,7 @@ func TestTasksThatMovedOnAreSkipped(t *testing.T) {
 	st.ok(FailTask{Task: "j1-1", Attempt: st.beginAttempt("j1-1", now), At: now})
 	st.beginAttempt("j1-1", now)
 	st.finish("j1-a", "n1", "sound")
-	st.ok(AssignTasks{Assignments: []Assignment{{"gone", "n2"}, {"j1-1", "n2"}, {"j1-a", "n2"}, {"j1-2", "n2"}}, At: now.Add(time.Hour)})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "gone", Node: "n2"}, {Task: "j1-1", Node: "n2"}, {Task: "j1-a", Node: "n2"}, {Task: "j1-2", Node: "n2"}}, At: now.Add(time.Hour)})
 	st.wantTaskStates(Assigned, Assigned, Finished, Blocked)
 	if j, k := st.job("j1"), st.task("j1-1"); k.Node != "n1" || j.Assigned != "n2" || !j.StartedAt.Equal(now) {
 		t.Errorf("got the task on %s and the job on %s since %v, want n1, n2 and %v", k.Node, j.Assigned, j.StartedAt, now)

@@ -18,7 +18,7 @@ func tempJob(id string) AddJob {
 }
 
 func (st *story) finishTask(id TaskID, output string, at time.Time) {
-	st.ok(AssignTasks{Assignments: []Assignment{{id, "n1"}}, At: at})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: id, Node: "n1"}}, At: at})
 	st.ok(FinishTask{Task: id, Attempt: 1, Output: content(output), Media: MediaID(output), At: at})
 }
 
@@ -83,7 +83,7 @@ func TestTempJobKeepsItsSegmentsAsLongAsItsInput(t *testing.T) {
 	st.ok(job)
 	st.finishTask("s1", "segment", now)
 	fail := func(attempt int) {
-		st.ok(AssignTasks{Assignments: []Assignment{{"s2", "n1"}}, At: now})
+		st.ok(AssignTasks{Assignments: []Assignment{{Task: "s2", Node: "n1"}}, At: now})
 		st.ok(FailTask{Task: "s2", Attempt: attempt, Reason: "broken", Final: true, At: now})
 	}
 	fail(1)
@@ -143,7 +143,7 @@ func TestTempJobThatReplacesEndsWithAnObjectionAndNoOutput(t *testing.T) {
 	st.ok(AddMedia{ID: "m1", Owner: "u1", Name: "a.mkv", Content: content("a"), At: now})
 	st.refused(ofLibrary, Invalid)
 	st.ok(job)
-	st.ok(AssignTasks{Assignments: []Assignment{{"j-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j-t", Node: "n1"}}, At: now})
 	st.ok(KeepOriginal{Task: "j-t", Attempt: 1, Objection: why, At: now})
 	if j, _ := st.s.View().Job("j"); j.State != Done || j.Output != "" || j.Objection() != why || job.level() != PreserveLevel {
 		t.Errorf("got %+v, want a completed job with the objection", j)

@@ -193,7 +193,7 @@ func TestJobsGoOnWhenTheirInputIsTrashed(t *testing.T) {
 	st.ok(convert("j1"))
 	st.ok(convert("j2"))
 	st.ok(trashIt("m1"))
-	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "j1-t", Node: "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", At: now})
 	if j, _ := st.s.View().Job("j1"); j.State != Done {
 		t.Errorf("the job is %s, want %q", j.State, Done)

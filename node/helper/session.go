@@ -85,7 +85,7 @@ func (h *Helper) sendStatus(ctx context.Context, s *session) error {
 		}
 		h.learn(s.address, news)
 		h.current().Save(h.cfg.Dir) // the addresses that it has will do otherwise
-		h.explain(s, news)
+		h.logIdleReason(s, news)
 		if first {
 			h.mu.Lock()
 			h.session = s
@@ -116,8 +116,8 @@ func (h *Helper) load(ctx context.Context) wire.Load {
 	return l
 }
 
-// explain logs why this node has no work, once for each reason in a row.
-func (h *Helper) explain(s *session, news wire.News) {
+// logIdleReason logs why this node has no work, once for each reason in a row.
+func (h *Helper) logIdleReason(s *session, news wire.News) {
 	if why := news.Idle; why != nil && why.Code != h.explained {
 		h.explained = why.Code
 		h.log.Warn("this computer has no work", "host", s.host, "why", wire.Line(why.Reason), "cure", wire.Line(why.Cure))

@@ -2,6 +2,7 @@ package encode
 
 import (
 	"encoding/binary"
+	"errors"
 	"image"
 	"path/filepath"
 	"slices"
@@ -132,5 +133,9 @@ func TestBurnNotesCharactersWithoutAFont(t *testing.T) {
 		if report, err := New(r).Segment(t.Context(), p, x, s, nil); err != nil || !slices.Equal(note.Texts(report.Notes), want[:i]) {
 			t.Errorf("segment %d: got %q, %v, want %q", i, note.Texts(report.Notes), err, want[:i])
 		}
+	}
+	p.NeedsFonts = true
+	if _, err := New(r).Convert(t.Context(), p, nil); !errors.Is(err, ffmpeg.ErrNoFont) {
+		t.Errorf("got %v, want no fallback without the subtitles", err)
 	}
 }
