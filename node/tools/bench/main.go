@@ -57,9 +57,9 @@ type settings struct {
 	plot        string
 }
 
-// allCases are those of the parts transcode, speedup, scenes, quality, shrink, collection, film and lending.
+// allCases are those of the parts transcode, speedup, scenes, quality, shrink, collection, film, lending and unequal.
 var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes " +
-	"alone 3 8 32 simulated tenfold speed idle scenes handbrake clips films")
+	"alone 3 8 32 simulated tenfold speed idle scenes handbrake clips films mixed slow pinned")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 
@@ -122,6 +122,7 @@ var parts = []part{
 		"malla shrink beside a loop of ffmpeg and its dry run, on three slow nodes, and a second run over 10,000 files (needs Linux and the package opencv-doc)",
 		true, time.Hour, shrinkPart,
 	},
+	{"unequal", "malla transcode on unequal nodes, with a slow machine added, and on two real cores (ten minutes; needs Linux)", true, time.Hour, unequal},
 	{"lending", "convert-only nodes beside storing nodes, and what 200 idle ones cost their host (five minutes; needs Linux)", true, time.Hour, lending},
 	{
 		"film",
@@ -138,13 +139,13 @@ func main() {
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, quality, shrink, collection, film, lending: which cases")
-	flag.IntVar(&s.runs, "runs", 5, "single, transcode, scenes, blobs, proposals, peers, film: runs of each, of which the median counts")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, quality, shrink, collection, film, lending, unequal: which cases")
+	flag.IntVar(&s.runs, "runs", 5, "single, transcode, scenes, blobs, proposals, peers, film, unequal: runs of each, of which the median counts")
 	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode, film: length of the 720p film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")
 	flag.IntVar(&s.songs, "songs", 3000, "collection: how many songs")
 	flag.IntVar(&s.films, "films", 6, "fairness: how many films")
-	flag.Float64Var(&s.cores, "cores", 0.4, "speedup, shrink, lending: of each node")
+	flag.Float64Var(&s.cores, "cores", 0.4, "speedup, shrink, lending, unequal: of each node")
 	flag.StringVar(&s.film, "film", "light", "speedup: light, for a film of little work a segment, or full")
 	flag.Float64Var(&s.filmSeconds, "film-seconds", 120, "film: scales the large films, which have 4 MB a second; that of the meshes is twice as long")
 	flag.Float64Var(&s.stretch, "stretch", 1, "film: makes lines and processors so many times slower, for a machine that cannot keep up")

@@ -39,6 +39,7 @@ type Config struct {
 	Flags   []string                // more flags for each `serve`
 	Cores   float64                 // CPU limit for each node and its children; 0: no limit
 	Speeds  []float64               // factor of Cores for each node; nil: 1
+	Pinned  bool                    // node i runs only on core i; needs taskset
 	Memory  int64                   // memory limit in bytes for each node and its children; 0: no limit
 	Prepare func(data string) error // called with each data directory before the node's first start; nil: start with an empty one
 	Apart   bool                    // run each node in its own network namespace, so that it can be disconnected
@@ -301,6 +302,9 @@ func (m *Mesh) Restart(i int) error {
 		"--http", n.http, "--gossip", n.gossip, "--peer", n.peer, "--advertise", n.host,
 	}, append(m.joining(i), m.cfg.Flags...)...)
 	program := n.program
+	if m.cfg.Pinned {
+		program, args = "taskset", append([]string{"-c", fmt.Sprint(i), program}, args...)
+	}
 	if m.network != nil {
 		program, args = m.network.command(i, program, args)
 	}
