@@ -1,6 +1,10 @@
 package media
 
-import "slices"
+import (
+	"bytes"
+	"io"
+	"slices"
+)
 
 // A Span is a range of bytes.
 type Span struct{ From, To int64 } // To is exclusive
@@ -39,6 +43,17 @@ type Patch struct {
 
 // Growth returns how many bytes longer the patch makes the file.
 func (p Patch) Growth() int64 { return int64(len(p.Data)) - (p.To - p.From) }
+
+// Patched reads a file as if the patches were applied. They must be in ascending order.
+func Patched(f io.ReaderAt, size int64, patches []Patch) io.Reader {
+	var parts []io.Reader
+	at := int64(0)
+	for _, p := range patches {
+		parts = append(parts, io.NewSectionReader(f, at, p.From-at), bytes.NewReader(p.Data))
+		at = p.To
+	}
+	return io.MultiReader(append(parts, io.NewSectionReader(f, at, size-at))...)
+}
 
 // An Outline says where a file keeps its metadata.
 type Outline struct {

@@ -18,7 +18,7 @@ func CodecHeader(f io.ReaderAt, size int64) []byte {
 	case kind == "hvcC":
 		return videocodec.HEVCHeader(config)
 	case kind == "av1C" && len(data) > 0:
-		return videocodec.AV1Header(r.ReadUpTo(data[0].from, 4<<10))
+		return videocodec.AV1Header(r.ReadUpTo(data[0].from, av1HeaderWithin))
 	}
 	return nil
 }

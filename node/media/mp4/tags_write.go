@@ -91,6 +91,11 @@ func freeformItem(name, value string) []byte {
 
 // shiftChunkOffsets adds by to all chunk offsets in a moov box (ISO/IEC 14496-12, section 8.7.5).
 func shiftChunkOffsets(index []byte, by int64) bool {
+	return moveChunks(index, func(at int64) int64 { return at + by })
+}
+
+// moveChunks is like [shiftChunkOffsets] for chunks that move by different amounts.
+func moveChunks(index []byte, moved func(at int64) int64) bool {
 	r := binio.NewReader(bytes.NewReader(index), int64(len(index)))
 	all, ok := boxesIn(r, 8, r.Size)
 	for _, a := range all {
@@ -112,7 +117,7 @@ func shiftChunkOffsets(index []byte, by int64) bool {
 			switch a.kind {
 			case "stco":
 				for places = places[8:]; len(places) >= 4; places = places[4:] {
-					at := int64(binary.BigEndian.Uint32(places)) + by
+					at := moved(int64(binary.BigEndian.Uint32(places)))
 					if at > 1<<32-1 {
 						return false
 					}
@@ -120,7 +125,7 @@ func shiftChunkOffsets(index []byte, by int64) bool {
 				}
 			case "co64":
 				for places = places[8:]; len(places) >= 8; places = places[8:] {
-					binary.BigEndian.PutUint64(places, binary.BigEndian.Uint64(places)+uint64(by))
+					binary.BigEndian.PutUint64(places, uint64(moved(int64(binary.BigEndian.Uint64(places)))))
 				}
 			}
 		}

@@ -1,7 +1,6 @@
 package videocodec
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"malla/node/media/internal/binio"
@@ -90,24 +89,6 @@ func hevcDecodingBits(sps []byte) []byte {
 	}
 	b.Take(2)
 	return b.Taken()
-}
-
-// AV1Header returns the whole sequence header of a keyframe, since a track may have only one. The copy in the
-// container does not always match it.
-func AV1Header(packet []byte) []byte {
-	const sequenceHeader = 1
-	for len(packet) > 2 {
-		head := 1 + int(packet[0]>>2&1)
-		size, n := binary.Uvarint(packet[head:])
-		if n <= 0 || size > uint64(len(packet)-head-n) {
-			break
-		}
-		if packet[0]>>3&0xf == sequenceHeader {
-			return packet[head+n:][:size]
-		}
-		packet = packet[head+n:][size:]
-	}
-	return nil
 }
 
 // sizedUnit is like [sizedUnits] for one unit, and removes its emulation prevention bytes.

@@ -13,6 +13,7 @@ func FuzzCodecHeader(f *testing.F) {
 		"0101600000009000000000003ff000fcfdf8f800000f04210001002942010101600000030090000003000003003f" +
 			"a00502016965959a4932bc05a70800001f480002ee004022000100074401c172b46240",
 		"12000a0b0000000cc4ff673efe6090",
+		"02000042b55dfe1b8d5f3008",
 	} {
 		data, _ := hex.DecodeString(seed)
 		f.Add(data)
@@ -20,7 +21,7 @@ func FuzzCodecHeader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		before := slices.Clone(data)
 		FramePacking(data, "h264")
-		for _, read := range []func([]byte) []byte{AVCHeader, HEVCHeader, AV1Header} {
+		for _, read := range []func([]byte) []byte{AVCHeader, HEVCHeader, AV1Header, WithoutDisplayDelay} {
 			if got := read(data); len(got) > len(data) || !bytes.Equal(data, before) {
 				t.Fatalf("got %x from %x, want a part of the unchanged input", got, before)
 			}
