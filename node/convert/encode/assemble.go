@@ -45,6 +45,13 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 	if err := j.check(x); err != nil {
 		return Report{}, err
 	}
+	j, copies, err := e.normalizeParts(a, j)
+	for _, path := range copies {
+		defer os.Remove(path)
+	}
+	if err != nil {
+		return Report{}, err
+	}
 	if err := j.checkHeaders(); err != nil {
 		return Report{}, err
 	}

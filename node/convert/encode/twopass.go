@@ -97,6 +97,9 @@ func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invoca
 	}
 	report.Result, err = e.runner.Produce(ctx, m, progress)
 	report.CPU, report.Wall = report.CPU+first.CPU, report.Wall+first.Wall
+	if err == nil {
+		err = e.normalizeSegment(a, &report.Result)
+	}
 	if err == nil && a.scores() {
 		err = e.score(ctx, a, score, &report)
 	}
