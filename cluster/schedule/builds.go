@@ -32,7 +32,7 @@ func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
 	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
 	if p.buildMask != nil {
-		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs), l)
+		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs, k.Class), l)
 	}
 	if len(allowed) < len(able) {
 		barred = map[state.NodeID]bool{}

@@ -11,7 +11,7 @@ import (
 // plannedOn counts the tasks that a plan gives to each node.
 func (m *mesh) plannedOn(at time.Time, nodes ...Node) string {
 	counts := map[state.NodeID]int{}
-	for _, a := range Plan(m.s.View(), Mesh{Nodes: nodes, BuildMask: func(uint64) uint64 { return 0xf }}, at) {
+	for _, a := range Plan(m.s.View(), Mesh{Nodes: nodes, BuildMask: func(uint64, string) uint64 { return 0xf }}, at) {
 		counts[a.Node]++
 	}
 	return fmt.Sprint(counts)

@@ -48,7 +48,7 @@ type planner struct {
 	capable map[uint64]int     // needs -> number of capable nodes that are not excluded
 	shares  map[state.JobID][]Share
 
-	buildMask func(needs uint64) uint64
+	buildMask func(needs uint64, class string) uint64
 	barred    map[segmentGroup]map[state.NodeID]bool
 
 	members []*candidate               // the nodes that are no helpers

@@ -59,8 +59,8 @@ type Mesh struct {
 
 	Ending map[state.TaskID]bool // see [Reports.Ending]
 
-	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs. It may be nil.
-	BuildMask func(needs uint64) uint64
+	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs and this class. It may be nil.
+	BuildMask func(needs uint64, class string) uint64
 }
 
 // MaxAssignments is the maximum number of assignments in a plan, which keeps its log entry small. The next
