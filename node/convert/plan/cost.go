@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -30,6 +31,18 @@ func (p Plan) Cost(rate float64) float64 {
 		return 0
 	}
 	return costOf(p, rate).all()
+}
+
+// CostClass is [spec.Request.CostClass] for this input. SVT-AV1 3.1 does not allow its fastest presets for 4K, which
+// changes its speed and the versions with which it can share a film.
+func (p Plan) CostClass() string {
+	const fastestFor4K, pixelsOf4K = 9, 5_460_480
+	class, v := p.Request.CostClass(), p.Video
+	fast := v.Codec.Name == spec.SVTAV1.Name && !p.UsesHardware() && v.SVTSpeed() > fastestFor4K
+	if fast && v.Out.Width*v.Out.Height >= pixelsOf4K {
+		return class + " " + ffmpeg.LargeClass
+	}
+	return class
 }
 
 func costOf(p Plan, learned float64) cost {

@@ -96,3 +96,18 @@ func TestUnitsCountWhatIsEncoded(t *testing.T) {
 		t.Errorf("two passes are of the class %s, want other than %q", a, b)
 	}
 }
+
+func TestCostClassSetsApartFastAV1In4K(t *testing.T) {
+	for _, row := range []struct {
+		preset        string
+		width, height int
+		want          string
+	}{{"10", 3840, 1600, "libsvtav1 10 large"}, {"10", 2560, 1440, "libsvtav1 10"}, {"fast", 3840, 2160, "libsvtav1 fast"}} {
+		p := Plan{Request: spectest.To("mp4", spec.Options{VideoCodec: spec.SVTAV1.Name, Preset: row.preset})}
+		p.Video.VideoSettings = p.Request.Video
+		p.Video.Out.Width, p.Video.Out.Height = row.width, row.height
+		if got := p.CostClass(); got != row.want {
+			t.Errorf("got %q, want %q", got, row.want)
+		}
+	}
+}
