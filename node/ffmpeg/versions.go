@@ -54,6 +54,7 @@ type dialect struct {
 	trails   bool // its progress ends where the shortest track does
 
 	checksMatrix bool // see [Runner.PlainMatrixArgs]
+	dropsChroma  bool // see [Runner.DropsChromaLocation]
 }
 
 // dialectOf detects the dialect by trying the newest names on a dummy frame and reading ffmpeg's
@@ -78,12 +79,13 @@ var formatVersion = regexp.MustCompile(`(?m)^libavformat +(\d+)\. *(\d+)`)
 
 // withVersion adds what only the output of -version shows.
 func (d dialect) withVersion(text string) dialect {
-	const ffmpeg70, ffmpeg71, ffmpeg9 = 61_000, 61_007, 63_000
+	const ffmpeg70, ffmpeg71, ffmpeg8, ffmpeg9 = 61_000, 61_007, 62_000, 63_000
 	if m := formatVersion.FindStringSubmatch(text); m != nil {
 		version := 1000*media.Text(m[1]).Number() + media.Text(m[2]).Number()
 		d.crops = version >= ffmpeg71 // all nodes must see the same frames, so malla crops them itself
 		d.trails = version >= ffmpeg70 && version < ffmpeg9
 		d.checksMatrix = version >= ffmpeg70
+		d.dropsChroma = version >= ffmpeg8
 	}
 	return d
 }
@@ -149,6 +151,9 @@ func withoutReaderThreads(args []string) []string {
 
 // ConcatTakesOptions reports whether scripts for the concat demuxer may set options for their files.
 func (r *Runner) ConcatTakesOptions() bool { return !r.tools.dialect.useVsync }
+
+// DropsChromaLocation reports whether the scale filter may forget where the chroma samples of a frame are. It does not move them.
+func (r *Runner) DropsChromaLocation() bool { return r.tools.dialect.dropsChroma }
 
 // UserDataFlag makes x264 and x265 keep the private data of each frame. FFmpeg 4.4 lacks it.
 const UserDataFlag = "-udu_sei"

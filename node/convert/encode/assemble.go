@@ -45,14 +45,12 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 	if err := j.check(x); err != nil {
 		return Report{}, err
 	}
-	j, copies, err := e.normalizeParts(a, j)
-	for _, path := range copies {
-		defer os.Remove(path)
-	}
-	if err != nil {
+	if err := j.checkHeaders(); err != nil {
 		return Report{}, err
 	}
-	if err := j.checkHeaders(); err != nil {
+	first := a.Output + ".first"
+	defer os.Remove(first)
+	if j, err = e.withTrueIndex(a, j, first); err != nil {
 		return Report{}, err
 	}
 	if a.plan.Windowed(x) {

@@ -33,6 +33,7 @@ type attempt struct {
 	subtitleFiles map[int]string      // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
 	joined        map[int]joinedSound // stream index -> the encoded track; see [Encoder.joinSounds]
 	damage        *damageSearch       // nil: this attempt does not look for damage
+	chroma        string              // see [Encoder.chromaLocation]
 	fed           bool                // the audio changes its format, so it comes from a feeder
 
 	// The current pass, and what earlier ones have measured.

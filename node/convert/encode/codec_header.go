@@ -1,13 +1,17 @@
 package encode
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
-	"strconv"
+	"syscall"
 
+	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -40,14 +44,41 @@ func (j Join) checkHeaders() error {
 	return nil
 }
 
-// normalizeSegment gives the segment that FFmpeg has just written the header that other versions of its encoder write too.
+var chromaLine = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* cl:(left|center|topleft|top|bottomleft|bottom) `)
+
+// chromaLocation returns where the chroma samples of a segment's input are, if this FFmpeg must be told. Older
+// versions put that into the codec header by themselves.
+func (e *Encoder) chromaLocation(ctx context.Context, a attempt, x media.Index, s media.Segment) (location string, err error) {
+	inHeader := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.SVTAV1.Name}, a.plan.Video.Codec.Name)
+	if !inHeader || !e.runner.DropsChromaLocation() || a.validate() != nil || !plan.HasSegment(x, s) {
+		return "", nil
+	}
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return "", err
+	}
+	m := e.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), []string{"-threads", "1"}, cutOf(a, x, s).input, a.GuardArgs(),
+		[]string{"-i", a.Source(), "-map", ffmpeg.StreamSpec(a.Info.Main()), "-vf", "showinfo=checksum=0,setpts=N", "-frames:v", "1", "-f", "null", "-"}))
+	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: func(line []string) error {
+		if found := chromaLine.FindStringSubmatch(line[0]); found != nil {
+			location = cmp.Or(location, found[1])
+		}
+		return nil
+	}}
+	_, _, err = e.runner.Run(ctx, m, nil)
+	if told, ok := errors.AsType[*ffmpeg.Error](err); ok && causedByCutting[told.Kind] {
+		err = nil // encoding tells what is wrong
+	}
+	return location, err
+}
+
+// normalizeSegment removes the hint by which versions of SVT-AV1 differ from the segment that FFmpeg has just written.
 func (e *Encoder) normalizeSegment(a attempt, report *ffmpeg.Result) error {
 	if a.plan.Video.Codec.ID != spec.AnyAV1 {
 		return nil
 	}
 	normal := a.Output + ".normal"
 	defer os.Remove(normal)
-	size, err := e.normalizedCopy(a.Output, normal)
+	size, err := e.copyWithAV1Header(a.Output, normal, videocodec.WithoutDisplayDelay)
 	if size == 0 || err != nil {
 		return err
 	}
@@ -58,37 +89,22 @@ func (e *Encoder) normalizeSegment(a attempt, report *ffmpeg.Result) error {
 	return nil
 }
 
-// normalizeParts replaces parts that an earlier release has made by normalized copies, which the caller removes also after an error.
-// It copies only the first part, which gives the result its header, and those that differ from it.
-func (e *Encoder) normalizeParts(a attempt, j Join) (_ Join, copies []string, err error) {
+// withTrueIndex replaces the first part by a copy at path, if its index has another AV1 header than its keyframes, as from an earlier
+// release. The result gets the header of that index. No packet changes, so the part still matches its seal.
+func (e *Encoder) withTrueIndex(a attempt, j Join, path string) (Join, error) {
 	if a.plan.Video.Codec.ID != spec.AnyAV1 {
-		return j, nil, nil
+		return j, nil
 	}
-	j.Parts = slices.Clone(j.Parts)
-	var first []byte
-	for i, part := range j.Parts {
-		if i > 0 && slices.Equal(ffmpeg.CodecHeader(part), first) {
-			continue
-		}
-		normal := a.Output + ".part" + strconv.Itoa(i)
-		copies = append(copies, normal)
-		size, err := e.normalizedCopy(part, normal)
-		if err != nil {
-			return j, copies, err
-		}
-		if size != 0 {
-			j.Parts[i] = normal
-		}
-		if i == 0 {
-			first = ffmpeg.CodecHeader(j.Parts[0])
-		}
+	size, err := e.copyWithAV1Header(j.Parts[0], path, slices.Clone)
+	if size != 0 {
+		j.Parts = append([]string{path}, j.Parts[1:]...)
 	}
-	return j, copies, nil
+	return j, err
 }
 
-// normalizedCopy copies an AV1 segment without the hints in its header, and returns the size of the copy. It returns 0 and writes
-// nothing if the copy would be equal, or if it cannot read the segment, which later checks report.
-func (e *Encoder) normalizedCopy(from, to string) (size int64, err error) {
+// copyWithAV1Header copies a segment with the changes of [mp4.RewriteAV1Header], and returns the size of the copy. It returns 0 and
+// writes nothing if there are none, or if it cannot read the segment, which later checks report.
+func (e *Encoder) copyWithAV1Header(from, to string, change func([]byte) []byte) (size int64, err error) {
 	defer e.runner.FailOnPanic(&err)
 	f, err := os.Open(from)
 	if err != nil {
@@ -98,7 +114,7 @@ func (e *Encoder) normalizedCopy(from, to string) (size int64, err error) {
 	if size, err = f.Seek(0, io.SeekEnd); err != nil {
 		return 0, nil
 	}
-	patches := mp4.RewriteAV1Header(f, size, videocodec.WithoutDisplayDelay)
+	patches := mp4.RewriteAV1Header(f, size, change)
 	if patches == nil {
 		return 0, nil
 	}
@@ -107,6 +123,9 @@ func (e *Encoder) normalizedCopy(from, to string) (size int64, err error) {
 	if err == nil {
 		size, err = io.Copy(out, media.Patched(f, size, patches))
 		err = errors.Join(err, out.Close())
+	}
+	if errors.Is(err, syscall.ENOSPC) {
+		return 0, &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for a segment."}
 	}
 	if err != nil {
 		return 0, fmt.Errorf("rewrite the codec header: %w", err)

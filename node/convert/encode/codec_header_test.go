@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/big"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -57,48 +58,52 @@ func withDisplayDelay(t *testing.T, path string) string {
 	return mediatest.Write(t, "part", data)
 }
 
-func TestCodecHeadersOfAV1AreJoinedWithoutTheirHints(t *testing.T) {
+func TestCodecHeaderOfAV1IsTheSameFromEveryBuild(t *testing.T) {
 	suite.Slow(t)
 	r, dir := ffmpegtest.Runner(t), t.TempDir()
 	if !r.Has(spec.SVTAV1.Name) {
 		t.Skip("no SVT-AV1")
 	}
-	in := ffmpegtest.Make(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=96x64:rate=25:duration=0.4", "-c:v", "mpeg4", "-g", "5")
+	in := ffmpegtest.Make(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=96x64:rate=25:duration=0.2", "-c:v", "libx264",
+		"-x264-params", "chromaloc=2:keyint=3:bframes=0")
 	p := Task{Params: ffmpeg.Params{Input: in, Info: ffmpegtest.Probe(t, r, in), Threads: 1},
 		Request: spectest.To("mp4", spec.Options{VideoCodec: spec.AnyAV1, Preset: "ultrafast"})}
 	x := ffmpegtest.Index(t, r, in, p.Info)
-	e, j := New(r), Join{Segments: everyKey(x), Rest: filepath.Join(dir, "rest")}
-	for i, s := range j.Segments {
-		p.Output = filepath.Join(dir, fmt.Sprint(i))
-		if _, err := e.Segment(t.Context(), p, x, s, nil); err != nil {
+	j := Join{Segments: everyKey(x), Rest: filepath.Join(dir, "rest")}
+	encode := func(r *ffmpeg.Runner, name string, segment int) string {
+		p.Output = filepath.Join(dir, name)
+		if _, err := New(r).Segment(t.Context(), p, x, j.Segments[segment], nil); err != nil {
 			t.Fatal(err)
 		}
-		if got := bytes.Count(mediatest.Read(t, p.Output), ffmpeg.CodecHeader(p.Output)); got != 2 {
-			t.Errorf("got the header %d times in a segment, want it in the keyframe and in the index", got)
-		}
-		j.Parts = append(j.Parts, p.Output)
+		return p.Output
 	}
-	p.Output = j.Rest
-	if _, err := e.Audio(t.Context(), p, nil); err != nil {
-		t.Fatal(err)
+	first, second := encode(r, "first", 0), encode(r, "second", 1)
+	header, hinted := ffmpeg.CodecHeader(first), withDisplayDelay(t, second)
+	if err := (Join{Parts: []string{first, hinted}}).checkHeaders(); err == nil {
+		t.Error("got no error for a part with a hint, as from an earlier release, want a mismatch")
 	}
-	own, hinted := j.Parts, []string{withDisplayDelay(t, j.Parts[0]), withDisplayDelay(t, j.Parts[1])}
-	if err := (Join{Parts: []string{own[0], hinted[1]}}).checkHeaders(); err == nil {
-		t.Fatal("got equal headers, want a hint in one")
+	newer := ffmpegtest.WithFFmpeg(t, `"$real" "$@" || exit; [[ "$*" != *libsvtav1* ]] || cp `+hinted+" "+filepath.Join(dir, "other"))
+	other := encode(newer, "other", 1)
+	if !bytes.Equal(mediatest.Read(t, other), mediatest.Read(t, second)) {
+		t.Errorf("got the header %x from a newer build, want the same segment with %x", ffmpeg.CodecHeader(other), header)
 	}
 
-	var results [][]byte
-	for _, j.Parts = range [][]string{own, hinted} { // as from this release, and from an earlier one
-		p.Output = filepath.Join(t.TempDir(), "joined.mp4")
-		if _, err := e.Assemble(t.Context(), p, x, j, nil); err != nil {
-			t.Fatal(err)
-		}
-		results = append(results, mediatest.Read(t, p.Output))
-		if left, _ := filepath.Glob(p.Output + ".*"); left != nil {
-			t.Errorf("got the files %q, want only the result", left)
-		}
+	stale := mediatest.Read(t, first) // as from an earlier release
+	const tools = 8                   // a byte of the header
+	stale[bytes.LastIndex(stale, header)+tools] ^= 1
+	j.Parts, p.Output = []string{mediatest.Write(t, "stale", stale), other}, j.Rest
+	if _, err := New(r).Audio(t.Context(), p, nil); err != nil {
+		t.Fatal(err)
 	}
-	if got := bytes.Count(results[1], ffmpeg.CodecHeader(own[0])); got != 3 || !bytes.Equal(results[0], results[1]) {
-		t.Errorf("got the header %d times, want equal results with it in both keyframes and in the index", got)
+	p.Output = filepath.Join(dir, "joined.mp4")
+	if _, err := New(r).Assemble(t.Context(), p, x, j, nil); err != nil {
+		t.Fatal(err)
+	}
+	if got := bytes.Count(mediatest.Read(t, p.Output), header); got != 3 {
+		t.Errorf("got the header %d times, want it in both keyframes and in the index", got)
+	}
+	log, _ := ffmpegtest.Command(t, "-i", p.Output, "-c", "copy", "-bsf:v", "trace_headers", "-f", "null", "-").CombinedOutput()
+	if !regexp.MustCompile(`chroma_sample_position +10 `).Match(log) {
+		t.Errorf("got %s, want the chroma location of the input", log)
 	}
 }

@@ -38,6 +38,9 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if err != nil {
 		return Report{}, err
 	}
+	if a.chroma, err = e.chromaLocation(ctx, a, x, s); err != nil {
+		return Report{}, err
+	}
 	encode := e.encodePart
 	if a.plan.Video.PerScene && !a.Trial && a.validate() == nil && plan.HasSegment(x, s) {
 		encode = e.encodeScenes
@@ -217,6 +220,9 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	a.plan.Video.InSegments = true
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
 	args = append(args, a.cameraDataArgs()...)
+	if a.chroma != "" {
+		args = append(args, "-chroma_sample_location:v:0", a.chroma)
+	}
 	if a.plan.Video.Codec.Name == spec.X264.Name {
 		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)+chosenParams(a.plan.Video)) // same headers in all segments
 	}
