@@ -57,7 +57,7 @@ func preferring[T any](nodes []T, good func(T) bool) []T {
 
 // shareFilms reports whether two nodes can encode segments of the same job.
 func (p *planner) shareFilms(a, b *candidate, k *state.Task) bool {
-	return p.mesh.BuildMask == nil || (a.Builds^b.Builds)&p.mesh.BuildMask(k.Needs) == 0
+	return p.mesh.BuildMask == nil || (a.Builds^b.Builds)&p.mesh.BuildMask(k.Needs, k.Class) == 0
 }
 
 // A buildGroup has the nodes that can share a film.
@@ -79,7 +79,7 @@ type buildGroup struct {
 // so a group that returns continues.
 func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*candidate {
 	const sooner = 0.9
-	mask := p.mesh.BuildMask(k.Needs)
+	mask := p.mesh.BuildMask(k.Needs, k.Class)
 	if !slices.ContainsFunc(nodes, func(c *candidate) bool { return c.Builds&mask != nodes[0].Builds&mask }) {
 		return nodes
 	}

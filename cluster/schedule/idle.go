@@ -102,6 +102,8 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 		return HasFailed
 	case r.barred[c.ID] && slices.Contains(job.Avoid, c.ID):
 		return p.whyAvoided(c, k.Job)
+	case r.barred[c.ID] && slices.ContainsFunc(p.members, func(m *candidate) bool { return m.Slots > 0 && m.Builds == 0 }): // it is still testing them
+		return NoObstacle
 	case r.barred[c.ID]:
 		return OtherBuild
 	case slower && own.transfer > own.takes/2 && c.Helper:

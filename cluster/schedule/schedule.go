@@ -67,8 +67,8 @@ type Mesh struct {
 	Timing *Timing               // nil: nothing has been measured, and no task is duplicated
 	Cards  uint64                // the encoders whose speed is not that of the processor
 
-	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs. It may be nil.
-	BuildMask func(needs uint64) uint64
+	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs and this class. It may be nil.
+	BuildMask func(needs uint64, class string) uint64
 }
 
 // MaxAssignments is the maximum number of assignments in a plan, which keeps its log entry small. The next

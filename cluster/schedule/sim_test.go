@@ -128,7 +128,7 @@ func (s *simulation) over() bool {
 
 // fleet is the mesh as its leader sees it.
 func (s *simulation) fleet() Mesh {
-	m := Mesh{Turns: &s.turns, Timing: s.timing, Ending: s.ending, BuildMask: func(uint64) uint64 { return 0xf }}
+	m := Mesh{Turns: &s.turns, Timing: s.timing, Ending: s.ending, BuildMask: func(uint64, string) uint64 { return 0xf }}
 	for _, n := range s.nodes {
 		if record, _ := s.s.View().Worker(n.ID); !n.dead || n.Helper && !n.known {
 			n.Pace = StoredPace(record, s.at)

@@ -92,6 +92,7 @@ func (s *simulation) runToEnd(t *testing.T, seed uint64) time.Duration {
 // The goal is at most 1.03 times the time without the machine. Nothing is known about it at the start, and costs are wrong. So with a few
 // long tasks, chance decides their order. And a machine that leaves takes its tasks with it, or its film if no other shares its build.
 func TestSimulationAddedMachineDoesNotSlowAJob(t *testing.T) {
+	suite.Slow(t)
 	const goal, missesAllowed, worst = 1.03, 0.06, 1.3
 	houses, misses, sum := suite.Size(16, 300), 0, 0.0
 	for seed := range uint64(houses) {

@@ -183,8 +183,9 @@ func TestIdleNodeHasAReason(t *testing.T) {
 		if row.before != nil {
 			row.before(m)
 		}
-		row.node.ID, row.node.Slots, row.node.Helper = "n2", 1, true
-		fleet, later := Mesh{Nodes: []Node{{ID: "n1", Slots: 1, Pace: 1}, row.node}, BuildMask: func(uint64) uint64 { return 0xf }}, now.Add(10*time.Second)
+		row.node.ID, row.node.Slots, row.node.Helper, row.node.Builds = "n2", 1, true, max(1, row.node.Builds)
+		later, nodes := now.Add(10*time.Second), []Node{{ID: "n1", Slots: 1, Pace: 1, Builds: 1}, row.node}
+		fleet := Mesh{Nodes: nodes, BuildMask: func(uint64, string) uint64 { return 0xf }}
 		got, planned := Idle(m.s.View(), fleet, later), written(Plan(m.s.View(), fleet, later))
 		if got["n2"] != row.want || got["n1"] != NoObstacle || row.want != NotLent && (planned == "") == (row.want == NoObstacle) {
 			t.Errorf("%+v: got %v and the plan %q, want %v", row.node, got, planned, row.want)

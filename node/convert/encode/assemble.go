@@ -48,6 +48,11 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 	if err := j.checkHeaders(); err != nil {
 		return Report{}, err
 	}
+	first := a.Output + ".first"
+	defer os.Remove(first)
+	if j, err = e.withTrueIndex(a, j, first); err != nil {
+		return Report{}, err
+	}
 	if a.plan.Windowed(x) {
 		if x, j, err = e.indexWindows(ctx, a, x, j); err != nil {
 			return Report{}, err
