@@ -34,7 +34,8 @@ func (c *candidate) share(k *state.Task, more int) float64 {
 	if k.Kind != state.Convert || !k.Video {
 		return 1
 	}
-	return max(1/mostThreads, float64(max(1, c.tasks[state.LongQueue]+c.tasks[state.ClipQueue]+more))/float64(max(1, c.Slots)))
+	videos := max(1, c.tasks[state.LongQueue]+c.tasks[state.ClipQueue]+more)
+	return min(max(float64(videos)/float64(max(1, c.Slots)), 1/mostThreads), 1)
 }
 
 // slotSeconds returns how long a slot of a node needs to compute a task.

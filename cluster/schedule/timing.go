@@ -135,7 +135,7 @@ func (t *Timer) Measure(v *state.View, m Mesh, heard Reports, now time.Time) *Ti
 		}
 		share := 1.0
 		if c := p.byID[k.Node]; c != nil {
-			share, a.expected = c.share(k, 0), p.slotSeconds(c, k)
+			share, a.expected = c.share(k, 0)*c.crowding(), p.slotSeconds(c, k)
 			a.transfer = max(a.transfer, p.ownTransfer(c, k))
 		}
 		a.twice = a.twice || k.IsDuplicated()
@@ -149,6 +149,15 @@ func (t *Timer) Measure(v *state.View, m Mesh, heard Reports, now time.Time) *Ti
 		return StoredPace(record, now)
 	}
 	return &Timing{fit(t.weighted(m, now), stored), running}
+}
+
+// crowding returns how many times as long tasks take because those of other queues, such as the audio of a film, run beside them.
+func (c *candidate) crowding() float64 {
+	running := 0
+	for _, tasks := range c.tasks {
+		running += min(tasks, c.Slots)
+	}
+	return max(1, float64(running)/float64(max(1, c.Slots)))
 }
 
 // keepEnded adds the samples of the attempts that no longer run.

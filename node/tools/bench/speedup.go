@@ -116,6 +116,9 @@ func (b *speedupBench) run(ctx context.Context, speeds []float64, killAfter floa
 		return run, err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
+	if err := m.awaitRest(ctx); err != nil {
+		return run, err
+	}
 	if killAfter > 0 {
 		defer time.AfterFunc(time.Duration(killAfter*float64(time.Second)), func() { m.Kill(len(speeds) - 1) }).Stop()
 	}
@@ -142,7 +145,7 @@ func (b *speedupBench) uneven(ctx context.Context, film string, one, four transc
 	if err = errors.Join(err, failed); err != nil {
 		return err
 	}
-	b.faster("mkv: speeds ½, ½, 1 and 2, against one", one, mixed, 0.85*4)
+	b.faster("mkv: speeds ½, ½, 1 and 2, against one", one, mixed, 0.92*4)
 	segment := 0.0
 	for _, k := range four.job.Tasks {
 		if k.Kind == "segment" {

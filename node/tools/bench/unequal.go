@@ -11,9 +11,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/shirou/gopsutil/v3/process"
 	"golang.org/x/sync/errgroup"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -24,15 +27,18 @@ type unequalBench struct {
 	film string
 }
 
+// shorter is the length of its film, as a share of that of [speedup]: three minutes by default.
+const shorter = 0.6
+
 func unequal(ctx context.Context, s settings, out *report) error {
 	b := &unequalBench{speedupBench: speedupBench{s, out, filepath.Join(s.dir, "split.mp4"), [][]string{{"case", "baseline", "result", "ratio", "limit", "verdict"}}}}
-	b.seconds = 0.6 * s.seconds // three minutes by default
+	b.seconds = shorter * s.seconds
 	films, err := b.speedupFilms(ctx)
 	b.film = films["mkv"]
 	for _, c := range []struct {
 		name    string
 		measure func(context.Context) error
-	}{{"mixed", b.mixed}, {"slow", b.slow}, {"pinned", b.pinned}} {
+	}{{"slow", b.slow}, {"pinned", b.pinned}, {"mixed", b.mixed}} {
 		if err == nil && s.wants(c.name) {
 			err = c.measure(ctx)
 		}
@@ -49,12 +55,18 @@ func unequal(ctx context.Context, s settings, out *report) error {
 // this machine cancels.
 func (b *unequalBench) mixed(ctx context.Context) error {
 	speeds := [][]float64{{1.25}, {1.25, 0.625, 0.3125, 0.3125}}
+	longer := b.settings
+	longer.seconds /= shorter
+	films, err := longer.speedupFilms(ctx)
+	if err != nil {
+		return err
+	}
 	var runs [2]transcoded
 	all, ctx := errgroup.WithContext(ctx)
 	for i := range runs {
 		own := speedupBench{settings: b.settings, output: filepath.Join(b.dir, fmt.Sprint("mixed", i, ".mp4"))}
 		all.Go(func() (err error) {
-			runs[i], err = own.run(ctx, speeds[i], 0, b.film)
+			runs[i], err = own.run(ctx, speeds[i], 0, films["mkv"])
 			return err
 		})
 	}
@@ -63,8 +75,8 @@ func (b *unequalBench) mixed(ctx context.Context) error {
 	}
 	sayTasks(runs[1].job)
 	share := runs[0].seconds / runs[1].seconds / 2
-	b.rows = append(b.rows, []string{"speeds 1, 1, 2 and 4: share of their sum", seconds(runs[0].seconds), seconds(runs[1].seconds), ratio(share), "0.92",
-		b.out.atLeast(share, 0.92)})
+	name := fmt.Sprintf("speeds 1, 1, 2 and 4, for %g s: share of their sum", 5*longer.seconds)
+	b.rows = append(b.rows, []string{name, seconds(runs[0].seconds), seconds(runs[1].seconds), ratio(share), "0.92", b.out.atLeast(share, 0.92)})
 	return nil
 }
 
@@ -104,7 +116,7 @@ func (b *unequalBench) withLaptops(ctx context.Context, laptops int, c speedupCa
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
-	if err := m.startLaptops(ctx, laptops); err != nil {
+	if err := errors.Join(m.startLaptops(ctx, laptops), m.awaitRest(ctx)); err != nil {
 		return 0, err
 	}
 	to := filepath.Join(b.dir, fmt.Sprint("with", laptops))
@@ -118,36 +130,64 @@ func (b *unequalBench) withLaptops(ctx context.Context, laptops int, c speedupCa
 	return run.seconds, err
 }
 
-// pinned compares two nodes, each on a core of its own, with ffmpeg on one. It also compares the sizes.
-func (b *unequalBench) pinned(ctx context.Context) (err error) {
-	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: 2, Pinned: true, Flags: []string{"--slots", "1"}})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, m.Close()) }()
-	var alone, both, gains []float64
-	for i := range b.runs {
-		plain, err := b.ffmpegOnEachCore(ctx)
+// pinned compares two nodes, each on a core of its own, with ffmpeg on one. Cores of one machine may slow each other, and two machines
+// would not. So ffmpeg also runs on both at once. It then compares the sizes.
+func (b *unequalBench) pinned(ctx context.Context) error {
+	var nodes []float64
+	var plain, gains [2][]float64
+	for range b.runs {
+		run, err := b.onTwoCores(ctx)
 		if err != nil {
 			return err
 		}
-		run, err := m.transcode(ctx, b.settings, b.film, b.output, "--crf", fmt.Sprint(23+0.001*float64(i))) // or the result is reused
-		if err != nil {
-			return err
+		nodes = append(nodes, run.seconds)
+		for i := range plain {
+			took, err := b.ffmpegOnCores(ctx, i+1)
+			if err != nil {
+				return err
+			}
+			plain[i], gains[i] = append(plain[i], took), append(gains[i], took/run.seconds)
 		}
 		say("  ffmpeg: %.1f s; two nodes: %.1f s, %d segments, %.1f CPU seconds", plain, run.seconds, run.job.Segments, spent(run.job))
-		sayTasks(run.job)
-		alone, both, gains = append(alone, plain), append(both, run.seconds), append(gains, plain/run.seconds)
 	}
-	b.rows = append(b.rows, []string{"two nodes on a core each, against ffmpeg on one", seconds(median(alone)), seconds(median(both)), ratio(median(gains)), "1.8",
-		b.out.atLeast(median(gains), 1.8)})
+	for i, name := range []string{"two nodes on a core each, against ffmpeg on one", "  while another ffmpeg runs on the second"} {
+		gain := median(gains[i])
+		b.rows = append(b.rows, []string{name, seconds(median(plain[i])), seconds(median(nodes)), ratio(gain), "1.8", b.out.atLeast(gain, 1.8)})
+	}
 	return b.compareSize(ctx, b.film)
 }
 
-// ffmpegOnEachCore returns the seconds that ffmpeg needs on one core. Another runs on the second core, because cores that share caches or
-// a physical core slow each other, and two machines would not.
-func (b *unequalBench) ffmpegOnEachCore(ctx context.Context) (float64, error) {
-	var took [2]float64
+func (b *unequalBench) onTwoCores(ctx context.Context) (transcoded, error) {
+	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: 2, Pinned: true, Flags: []string{"--slots", "1"}})
+	if err != nil {
+		return transcoded{}, err
+	}
+	if err := m.awaitRest(ctx); err != nil {
+		return transcoded{}, errors.Join(err, m.Close())
+	}
+	run, err := m.transcode(ctx, b.settings, b.film, b.output)
+	sayTasks(run.job)
+	return run, errors.Join(err, m.Close())
+}
+
+// awaitRest waits until the nodes have tested their encoders, which they do once at their start.
+func (r *rig) awaitRest(ctx context.Context) error {
+	for quiet := 0; quiet < 10; quiet++ {
+		for i := range r.Len() {
+			if children, _ := (&process.Process{Pid: int32(r.PID(i))}).Children(); len(children) > 0 {
+				quiet = 0
+			}
+		}
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// ffmpegOnCores runs an ffmpeg on each of so many cores, and returns their mean seconds.
+func (b *unequalBench) ffmpegOnCores(ctx context.Context, cores int) (float64, error) {
+	took := make([]float64, cores)
 	all, ctx := errgroup.WithContext(ctx)
 	for core := range took {
 		args := slices.Concat([]string{"-c", fmt.Sprint(core), "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", b.film}, strings.Fields(h264Options),
@@ -158,7 +198,7 @@ func (b *unequalBench) ffmpegOnEachCore(ctx context.Context) (float64, error) {
 		})
 	}
 	err := all.Wait()
-	return (took[0] + took[1]) / 2, err
+	return (took[0] + took[cores-1]) / 2, err
 }
 
 // sayTasks prints when each task of a job ran, and where.
