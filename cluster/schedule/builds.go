@@ -125,7 +125,7 @@ func (p *planner) buildGroups(nodes []*candidate, k *state.Task, l loan, mask ui
 		if byBuild[build] == nil {
 			byBuild[build] = &buildGroup{build: build, ahead: p.queued[build]}
 		}
-		byBuild[build].add(c, p.throughput(c, k, l), p.secondsTaken(c))
+		byBuild[build].add(c, p.throughput(c, k, l), p.secondsTaken(c, state.LongQueue))
 	}
 	groupOf := func(id state.NodeID) *buildGroup {
 		if c := p.byID[id]; c != nil && byBuild[c.Builds&mask] != nil {

@@ -55,7 +55,8 @@ func (p *planner) lateAttempts() (all []lateAttempt) {
 	for _, c := range p.nodes {
 		for _, k := range c.running[p.lane] {
 			a := lateAttempt{k, p.forecastOf(c, k), c}
-			if p.mesh.showsPace(k) && !k.IsDuplicated() && len(k.Tries) < mostTries && a.left > leastSaving && (a.isGamble() || p.hasEvidence(c, a)) {
+			encodes := p.mesh.showsPace(k) || isSound(k)
+			if encodes && !k.IsDuplicated() && len(k.Tries) < mostTries && a.left > leastSaving && (a.isGamble() || p.hasEvidence(c, a)) {
 				all = append(all, a)
 			}
 		}
@@ -65,6 +66,8 @@ func (p *planner) lateAttempts() (all []lateAttempt) {
 	})
 	return all[:min(len(all), maxExamined)]
 }
+
+func isSound(k *state.Task) bool { return k.Kind == state.Audio || k.Kind == state.AudioPiece }
 
 func (p *planner) mayDuplicate(lane state.TaskQueue) bool {
 	return p.mesh.Timing != nil && len(p.nodes) > 1 && lane != state.QuickQueue && p.view.Level() >= state.PreserveLevel
@@ -80,6 +83,8 @@ func (p *planner) hasEvidence(c *candidate, a lateAttempt) bool {
 		return false
 	case !seen.answers:
 		return c.Helper
+	case isSound(a.Task):
+		return a.excess > 0 && c.slowness > alike
 	}
 	return known && (a.excess > 0 || c.slowness > alike || p.now.Sub(seen.began).Seconds() >= leastOverdue)
 }
@@ -101,9 +106,11 @@ func (p *planner) isWorthDuplicating(a lateAttempt, o offer) bool {
 		return false
 	}
 	switch {
+	case isSound(a.Task): // it must not end long after the video
+		return alike*a.left > o.ends*a.excess*o.node.crowding()+leastSaving && alike*a.left > p.horizon(a.Task, state.LongQueue)
 	case p.hasWaiting(p.lane):
 		needs := o.ends * max(1, a.excess) // a difficult part of a film is so on every node
-		return a.left > alike*needs+leastSaving && a.left > p.horizon(a.Task)
+		return a.left > alike*needs+leastSaving && a.left > p.horizon(a.Task, p.lane)
 	case a.isGamble() && !o.node.Helper && o.node.tasks[p.lane] > 0:
 		return true
 	case a.node.Pace > alike*o.node.Pace: // an idle slot may try, even if that is close
@@ -146,14 +153,14 @@ func (p *planner) segmentToCompare(idle *candidate) *state.Task {
 	return nil
 }
 
-// horizon returns in how many seconds the nodes that can run a task could finish the work in its queue together.
-func (p *planner) horizon(k *state.Task) float64 {
+// horizon returns in how many seconds the nodes that can run a task could finish the work in a queue together.
+func (p *planner) horizon(k *state.Task, lane state.TaskQueue) float64 {
 	r, n := p.rule(k)
-	work, speed := p.backlog(), 0.0
+	work, speed := p.backlog(lane), 0.0
 	for _, c := range p.nodes {
 		if p.willServe(c, rule{barred: r.barred}, n) {
 			own := p.throughput(c, k, r.loan)
-			work, speed = work+own*p.secondsTaken(c)/float64(c.Slots), speed+own
+			work, speed = work+own*p.secondsTaken(c, lane)/float64(c.Slots), speed+own
 		}
 	}
 	return work / speed

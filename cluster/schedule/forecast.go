@@ -151,8 +151,24 @@ type forecast struct {
 	silent bool    // it has not moved at the last poll
 }
 
-// forecastOf returns that of an attempt on a node.
+// forecastOf returns that of an attempt on a node. The tasks of other queues slow it down until they end.
 func (p *planner) forecastOf(c *candidate, k *state.Task) forecast {
+	f, beside := p.forecastAlone(c, k), 0.0
+	if c.crowding() == 1 || f.excess == 0 {
+		return f
+	}
+	for lane, running := range c.running {
+		for _, other := range running {
+			if state.TaskQueue(lane) != k.Queue() {
+				beside = max(beside, p.forecastAlone(c, other).left)
+			}
+		}
+	}
+	f.left += (c.crowding() - 1) * min(f.left, beside)
+	return f
+}
+
+func (p *planner) forecastAlone(c *candidate, k *state.Task) forecast {
 	a, watched := p.timing.attempts[idOf(k)]
 	if !watched {
 		a.began, a.moved = k.AssignedAt, p.now
@@ -184,9 +200,9 @@ func (p *planner) throughput(c *candidate, k *state.Task, l loan) float64 {
 	return p.fastestSeconds(k) / max((p.slotSeconds(c, k)+transfer)/float64(c.Slots), transfer)
 }
 
-// secondsTaken returns the sum of the seconds for which the running tasks of the queue that is being filled take a node's slots.
-func (p *planner) secondsTaken(c *candidate) (sum float64) {
-	for _, k := range c.running[p.lane] {
+// secondsTaken returns the sum of the seconds for which the running tasks of a queue take a node's slots.
+func (p *planner) secondsTaken(c *candidate, lane state.TaskQueue) (sum float64) {
+	for _, k := range c.running[lane] {
 		sum += p.forecastOf(c, k).left
 	}
 	return sum
@@ -197,19 +213,19 @@ func (p *planner) fastestSeconds(k *state.Task) float64 {
 	return p.slotSeconds(&candidate{Node: Node{Pace: p.fastest}, slowness: 1}, k)
 }
 
-// backlog returns the sum of that for the tasks that still wait in the queue that is being filled. It looks at a limited number of them.
-func (p *planner) backlog() float64 {
-	if p.waiting < 0 {
-		p.waiting = 0
+// backlog returns the sum of that for the tasks that still wait in a queue. It looks at a limited number of them.
+func (p *planner) backlog(lane state.TaskQueue) float64 {
+	if p.waiting == nil {
+		p.waiting = map[state.TaskQueue]float64{}
 		seen := 0
 		for k := range p.view.TasksWaiting() {
-			if k.Queue() == p.lane && k.Priority >= p.lowest {
-				p.waiting += p.fastestSeconds(k)
+			if k.Priority >= p.lowest {
+				p.waiting[k.Queue()] += p.fastestSeconds(k)
 			}
 			if seen++; seen == 4*MaxAssignments {
 				break
 			}
 		}
 	}
-	return max(0, p.waiting-p.placed)
+	return max(0, p.waiting[lane]-p.placed[lane])
 }

@@ -74,7 +74,18 @@ func (c *candidate) hasDisk(l loan) bool {
 
 // isTooEarly reports whether a helper should not get a task in advance, because the last ones go to whoever is free first.
 func (p *planner) isTooEarly(c *candidate, k *state.Task) bool {
-	return p.lane == state.LongQueue && c.tasks[p.lane] >= c.Slots && (k.State == state.Assigned || p.backlog() < 2*p.fastestSeconds(k))
+	return p.lane == state.LongQueue && c.tasks[p.lane] >= c.Slots && (k.State == state.Assigned || p.backlog(p.lane) < 2*p.fastestSeconds(k))
+}
+
+// isTooLongToTry reports whether a helper of which nothing is known should begin with a shorter segment of the film. If it turns out to be
+// slow, it can still finish that. first is the best offer for this one.
+func (p *planner) isTooLongToTry(c *candidate, k *state.Task, first offer) bool {
+	converts := func(m *candidate) bool { return m.canRun(k.Needs) && p.shareFilms(c, m, k) }
+	if !c.Helper || c.measured || k.Kind != state.Segment || k.State != state.Waiting || first.node == nil || !slices.ContainsFunc(p.members, converts) {
+		return false
+	}
+	f := p.filmOf(k.Job)
+	return !f.finishedOn[c.ID] && cost(k) > alike*f.median
 }
 
 // Ending returns the tasks that are almost done. A helper gets its next task then, and starts it while its host checks

@@ -56,10 +56,10 @@ type planner struct {
 	queued map[uint64]float64 // build -> seconds of a slot for the films that this plan has left to it
 	barred map[segmentGroup]map[state.NodeID]bool
 
-	members []*candidate          // the nodes that are no helpers
-	films   map[state.JobID]*film // see [planner.filmOf]
-	waiting float64               // see [planner.backlog]; negative until it is needed
-	placed  float64               // how much of that this plan has assigned
+	members []*candidate                   // the nodes that are no helpers
+	films   map[state.JobID]*film          // see [planner.filmOf]
+	waiting map[state.TaskQueue]float64    // see [planner.backlog]; nil until it is needed
+	placed  [len(state.TaskQueues)]float64 // how much of that this plan has assigned
 }
 
 // newPlanner takes the tasks in progress from the replicated state, because the nodes' own reports
@@ -111,7 +111,6 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 // buildHeap builds the heap of nodes that accept tasks of that queue.
 func (p *planner) buildHeap(lane state.TaskQueue) {
 	p.lane, p.heap, p.unplaceable = lane, nodeHeap{}, map[need]bool{}
-	p.waiting, p.placed = -1, 0
 	for _, c := range p.nodes {
 		c.heapIndex, c.free = -1, nil
 		if c.accepts(lane) {
@@ -171,7 +170,7 @@ func (p *planner) choose(k *state.Task, rule rule, need need) (_ offer, free boo
 		score += localWeight * share
 		switch {
 		case !fits:
-		case p.uneven && offers().beat(p.offerOf(c, k, rule.loan)):
+		case p.uneven && (offers().beat(p.offerOf(c, k, rule.loan)) || p.isTooLongToTry(c, k, offers().first)):
 			tooSlow = true
 		case best == nil || score > most || score == most && c.ID < best.ID:
 			best, most = c, score

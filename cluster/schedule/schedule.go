@@ -111,7 +111,7 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 			switch o, free := p.placeDue(t.head); {
 			case free:
 				p.assign(o, t.head)
-				p.placed += p.fastestSeconds(t.head)
+				p.placed[lane] += p.fastestSeconds(t.head)
 				p.plan = append(p.plan, state.Assignment{Task: t.head.ID, Node: o.node.ID})
 				t.took()
 			case o.node != nil:

@@ -11,6 +11,7 @@ const memberLine = 100e6
 
 // A film has what the tasks of a job say about its input.
 type film struct {
+	median     float64 // cost of its waiting segments
 	frames     int
 	begunOn    map[state.NodeID]bool // the nodes that have fetched its head
 	finishedOn map[state.NodeID]bool // those that have finished a segment
@@ -21,13 +22,20 @@ func (p *planner) filmOf(job state.JobID) *film {
 		return f
 	}
 	f := &film{begunOn: map[state.NodeID]bool{}, finishedOn: map[state.NodeID]bool{}}
+	var costs []float64
 	for k := range p.view.TasksOf(job) {
+		if k.Kind == state.Segment && k.State == state.Waiting {
+			costs = append(costs, cost(k))
+		}
 		if k.Kind != state.AudioPiece {
 			f.frames = max(f.frames, k.To)
 		}
 		if k.Kind == state.Segment && (k.State == state.Assigned || k.State == state.Finished) {
 			f.begunOn[k.Node], f.finishedOn[k.Node] = true, f.finishedOn[k.Node] || k.State == state.Finished
 		}
+	}
+	if slices.Sort(costs); len(costs) > 0 {
+		f.median = costs[len(costs)/2]
 	}
 	p.films[job] = f
 	return f

@@ -136,6 +136,27 @@ func TestDuplicateGoesToAnIdleSlot(t *testing.T) {
 	}
 }
 
+func TestDuplicateOfAudioThatWouldEndAfterTheVideo(t *testing.T) {
+	for speed, want := range map[float64]string{0.002: "sound>n1", 0.05: ""} {
+		m := upgraded(t)
+		m.add("ana", "f", state.NewTask{ID: "sound", Kind: state.Audio, Cost: 20}, state.NewTask{ID: "f-1", Kind: state.Segment, Cost: 60, Class: "x264"})
+		m.assign(now, "f-1", "n1", "sound", "n2")
+		nodes := []Node{{ID: "n1", Slots: 1, Pace: 1}, {ID: "n2", Slots: 1, Pace: 6}}
+		fleet, at := m.watched(Mesh{Nodes: nodes}, map[state.NodeID]float64{"n1": 1.0 / 60, "n2": speed})
+		if got := written(Plan(m.s.View(), fleet, at)); got != want {
+			t.Errorf("%v a second: got %q, want %q", speed, got, want)
+		}
+	}
+}
+
+func TestPaceOfANewHelperIsTriedOnAShortSegment(t *testing.T) {
+	m := newMesh(t)
+	m.segments("f", 40, 30, 20, 10, 5)
+	if got := written(Plan(m.s.View(), Mesh{Nodes: []Node{{ID: "n1", Slots: 1}, {ID: "n2", Slots: 1, Helper: true}}}, now)); got != "f-1>n1 f-3>n2" {
+		t.Errorf("got %s, want the middle one for the helper", got)
+	}
+}
+
 func TestDuplicateStopsOnlyAnAttemptThatItHasPassed(t *testing.T) {
 	for _, row := range []struct {
 		first, second float64 // speeds

@@ -61,6 +61,7 @@ type Conversion struct {
 	Key        string
 	Estimate   bool
 	KeepsParts bool
+	OneOfMany  bool // other files will keep the machines busy
 	Subtitles  []SubtitleFile
 
 	Replaces      bool // the client of a temporary job wants to replace its input; see [Replacement]

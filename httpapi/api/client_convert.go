@@ -57,9 +57,15 @@ func (c *Client) convertOnce(ctx context.Context, ask ConvertRequest) (answer Co
 		return answer, fmt.Errorf("write the request: %w", err)
 	}
 	header := http.Header{"Accept": {"application/json"}, "Content-Type": {"application/json"}, IdempotencyHeader: {ask.IdempotencyKey}}
-	path := "/convert"
+	path, query := "/convert", url.Values{}
 	if ask.KeepParts {
-		path += "?keep_parts=true"
+		query.Set("keep_parts", "true")
+	}
+	if ask.OneOfMany {
+		query.Set("one_of_many", "true")
+	}
+	if len(query) > 0 {
+		path += "?" + query.Encode()
 	}
 	err = c.receive(ctx, request{method: http.MethodPost, path: path, header: header, body: body}, &answer)
 	return answer, err

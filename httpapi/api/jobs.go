@@ -205,6 +205,7 @@ type ConvertRequest struct {
 
 	IdempotencyKey string `json:"-"` // for the header; empty: a random one
 	KeepParts      bool   `json:"-"` // for the query parameter keep_parts, which older nodes ignore
+	OneOfMany      bool   `json:"-"` // likewise for one_of_many
 }
 
 // OriginalKept begins the objection of a job, and the detail of a refused request whose result could not replace its input.

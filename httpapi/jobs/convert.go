@@ -200,6 +200,7 @@ func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err e
 	if common.Batch, err = c.batchID(ask.Batch); err != nil {
 		return nil, err
 	}
+	common.OneOfMany = common.Batch != "" || c.Query("one_of_many") == "true"
 	if common.Metadata, err = metadataOf(ask.Metadata); err != nil {
 		return nil, err
 	}

@@ -72,6 +72,7 @@ func (s *Server) Routes() endpoint.Group {
 				With: with{
 					openapi.Header(api.IdempotencyHeader, "For 24 hours, the same request with this key returns the same jobs"),
 					openapi.Query("keep_parts", "`true`, with `temporary`: a result that was joined from segments has one copy. If its node fails, retry the job", ""),
+					openapi.Query("one_of_many", "`true`: other files will keep the machines busy, so a short video is not split. A `batch` implies that", ""),
 				},
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)},
 				Gives: api.Converting{},

@@ -32,11 +32,12 @@ type draft struct {
 	subtitles   subtitleFiles
 	replacement *state.Replacement // may be nil
 
-	name     string // of the output; may be empty
-	tries    bool   // samples show first whether the result could replace the input
-	estimate bool   // only samples are encoded
-	dry      bool   // it is only shown
-	hurried  bool   // and so not worth the wait for an index
+	name      string // of the output; may be empty
+	oneOfMany bool   // see [state.Conversion]
+	tries     bool   // samples show first whether the result could replace the input
+	estimate  bool   // only samples are encoded
+	dry       bool   // it is only shown
+	hurried   bool   // and so not worth the wait for an index
 }
 
 // newDraft validates a conversion request. Its errors come from packages spec, plan and replace.
@@ -48,7 +49,7 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, d := probe.InfoOf(item.Content), &draft{estimate: ask.Estimate}
+	info, d := probe.InfoOf(item.Content), &draft{estimate: ask.Estimate, oneOfMany: ask.OneOfMany}
 	if d.subtitles, err = readSubtitleFiles(item, info, request.Format, ask.Subtitles); err != nil {
 		return nil, err
 	}
@@ -91,6 +92,9 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 		slots = p.cfg.Slots()
 	}
 	splitter := d.plan.Splitter(rate, slots)
+	if d.oneOfMany {
+		splitter = splitter.OneOfMany()
+	}
 	d.whole = cmp.Or(splitter.WhyUnsplit(), d.whole, splitter.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
 	if d.whole == "" && d.plan.Format.Kind == media.Video && !(d.hurried && isSlowToIndex(item)) {
 		x, err := p.cfg.Inputs.SegmentIndex(ctx, item)

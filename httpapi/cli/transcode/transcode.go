@@ -79,6 +79,9 @@ const uploadLanes = 4
 // mostFiles is the limit for files in progress.
 const mostFiles = 128
 
+// manyFiles is the number of files from which the machines share these, instead of the segments of short ones.
+const manyFiles = 4
+
 // lookAhead is how many sources are looked up in the mesh with one request.
 const lookAhead = 1000
 
@@ -136,6 +139,7 @@ func (t *Transcoder) Run(ctx context.Context) (err error) {
 		return err
 	}
 	t.sizeWindow(ctx)
+	t.opts.Request.OneOfMany = t.report.files >= manyFiles
 
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

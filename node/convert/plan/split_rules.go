@@ -29,8 +29,9 @@ type Splitter struct {
 	cost  cost
 	slots []int // tasks that each machine runs at once; none: unknown
 
-	arriving bool // see [Splitter.SplitArriving]
-	inBatch  bool // see [Splitter.SplitInBatch]
+	arriving  bool // see [Splitter.SplitArriving]
+	inBatch   bool // see [Splitter.SplitInBatch]
+	oneOfMany bool // see [Splitter.OneOfMany]
 
 	intervalCost float64 // CPU seconds from one keyframe of the output to the next
 	fewestFrames int     // of a segment, to stay within segmentLimit
@@ -40,6 +41,12 @@ type Splitter struct {
 // or 0 if unknown. slots is the number of concurrent tasks of each machine, or empty if unknown.
 func (p Plan) Splitter(rate float64, slots []int) Splitter {
 	return Splitter{plan: p, rate: rate, slots: slots}
+}
+
+// OneOfMany returns the splitter for a file beside which others keep the machines busy. It stays whole if it is no longer than a segment.
+func (s Splitter) OneOfMany() Splitter {
+	s.oneOfMany = true
+	return s
 }
 
 // alone reports whether there is only one machine, with so few slots that an encoder's own threads
@@ -120,6 +127,9 @@ var earlyRules = []func(Splitter) string{
 		}
 		if s.cost.film < minSplitCost {
 			return fmt.Sprintf("The video is quick to convert (about %.0f s of processor time).", s.cost.film)
+		}
+		if s.oneOfMany && s.cost.film < maxSegmentCost {
+			return "The video is short, and the machines share the other files instead."
 		}
 		if s.plan.Video.Codec.Name == spec.MPEG4.Name && s.cost.film < 6*minSplitCost {
 			return "The encoder is so fast that splitting the video would take longer."

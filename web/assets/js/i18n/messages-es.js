@@ -336,6 +336,8 @@ export const messages = {
     'FFmpeg generó imágenes que no coinciden con el original. Reinstálalo en este nodo y comprueba la memoria.',
   'FFmpeg could not convert the file.': 'FFmpeg no pudo convertir el archivo.',
   'The video is quick to convert (about %.0f s of processor time).': 'El vídeo se convierte rápido (unos {1} s de procesador).',
+  'The video is short, and the machines share the other files instead.':
+    'El vídeo es corto, así que las máquinas se reparten los demás archivos.',
   'The video is quick to convert on the only available node.': 'El vídeo se convierte rápido en el único nodo disponible.',
   'The encoder is so fast that splitting the video would take longer.': 'El codificador es tan rápido que dividir el vídeo tardaría más.',
   'The video is copied without encoding.': 'El vídeo se copia sin codificar.',
