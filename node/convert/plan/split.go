@@ -40,7 +40,7 @@ const (
 	defaultSlots      = 8    // assumed if the number is unknown
 
 	alike, mixed = 1.2, 1.5 // parts of the remainder per slot: one small machine, otherwise
-	unequal      = 2.0      // several machines: one at half the average speed still finishes in time
+	unequal      = 2.0      // more than two machines: one at half the average speed still finishes in time
 
 	atKey     = 0.1 // a keyframe within this share of a segment from its end is preferred
 	behindKey = 0.1 // share of a segment's cost allowed for decoding frames before it
@@ -179,7 +179,7 @@ func (s Splitter) targetCost(left float64) float64 {
 	slots, parts := s.allSlots(), mixed
 	if s.alone() {
 		parts = alike
-	} else if len(s.slots) > 1 {
+	} else if len(s.slots) > 2 {
 		parts = unequal
 	}
 	longest := max(maxSegmentCost, s.cost.film/maxSegments, min(s.intervalCost, maxIntervalCost))

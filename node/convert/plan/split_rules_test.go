@@ -36,6 +36,16 @@ func TestSplitOnlyWhereItPays(t *testing.T) {
 	}
 }
 
+func TestSplitLeavesAShortVideoAmongManyWhole(t *testing.T) {
+	info, x := plantest.Feature720(60)
+	for seconds, want := range map[float64]string{59: "other files", 61: ""} {
+		splitter := New(spectest.To("mkv", spec.Options{VideoCodec: "libx264"}), info).Splitter(rateForCost(x, seconds), []int{4, 4})
+		if why := splitter.OneOfMany().WhyUnsplit(); !plantest.IsReason(why, want) {
+			t.Errorf("%v s: got %q, want %q", seconds, why, want)
+		}
+	}
+}
+
 func TestSplitOnlyWhatCanBeJoinedExactly(t *testing.T) {
 	type change = func(*media.Index)
 	same := func(*media.Index) {}

@@ -27,12 +27,10 @@ type unequalBench struct {
 	film string
 }
 
-// shorter is the length of its film, as a share of that of [speedup]: three minutes by default.
-const shorter = 0.6
-
 func unequal(ctx context.Context, s settings, out *report) error {
-	b := &unequalBench{speedupBench: speedupBench{s, out, filepath.Join(s.dir, "split.mp4"), [][]string{{"case", "baseline", "result", "ratio", "limit", "verdict"}}}}
-	b.seconds = shorter * s.seconds
+	header := [][]string{{"case", "baseline", "result", "ratio", "limit", "verdict"}}
+	b := &unequalBench{speedupBench: speedupBench{s, out, filepath.Join(s.dir, "split.mp4"), header}}
+	b.seconds = 0.6 * s.seconds // a film of three minutes by default
 	films, err := b.speedupFilms(ctx)
 	b.film = films["mkv"]
 	for _, c := range []struct {
@@ -51,22 +49,20 @@ func unequal(ctx context.Context, s settings, out *report) error {
 	return nil
 }
 
-// mixed compares nodes of the speeds 1, 1, 2 and 4 with one node that has the speed 4. Both meshes run at once, so that the drift of
-// this machine cancels.
+// mixed converts the film eight times in a row on nodes of the speeds 1, 1, 2 and 4, and twice in a row on a node of the speed 2. Both meshes
+// run at once, so that the drift of this machine cancels.
 func (b *unequalBench) mixed(ctx context.Context) error {
-	speeds := [][]float64{{1.25}, {1.25, 0.625, 0.3125, 0.3125}}
-	longer := b.settings
-	longer.seconds /= shorter
-	films, err := longer.speedupFilms(ctx)
-	if err != nil {
-		return err
-	}
 	var runs [2]transcoded
 	all, ctx := errgroup.WithContext(ctx)
-	for i := range runs {
+	for i, speeds := range [][]float64{oneNode, mixedNodes} {
 		own := speedupBench{settings: b.settings, output: filepath.Join(b.dir, fmt.Sprint("mixed", i, ".mp4"))}
-		all.Go(func() (err error) {
-			runs[i], err = own.run(ctx, speeds[i], 0, films["mkv"])
+		own.cores *= 0.9 // leaves some for the commands
+		film, loops := filepath.Join(b.dir, fmt.Sprint("loops", i, ".mkv")), fmt.Sprint(2*len(speeds)-1)
+		all.Go(func() error {
+			err := runCommand(exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-y", "-stream_loop", loops, "-i", b.film, "-c", "copy", film))
+			if err == nil {
+				runs[i], err = own.run(ctx, speeds, 0, film)
+			}
 			return err
 		})
 	}
@@ -74,8 +70,7 @@ func (b *unequalBench) mixed(ctx context.Context) error {
 		return err
 	}
 	sayTasks(runs[1].job)
-	share := runs[0].seconds / runs[1].seconds / 2
-	name := fmt.Sprintf("speeds 1, 1, 2 and 4, for %g s: share of their sum", 5*longer.seconds)
+	name, share := "speeds 1, 1, 2 and 4, for a film eight times as long: share of their sum", runs[0].seconds/runs[1].seconds
 	b.rows = append(b.rows, []string{name, seconds(runs[0].seconds), seconds(runs[1].seconds), ratio(share), "0.92", b.out.atLeast(share, 0.92)})
 	return nil
 }
@@ -111,7 +106,8 @@ func (b *unequalBench) slow(ctx context.Context) error {
 }
 
 func (b *unequalBench) withLaptops(ctx context.Context, laptops int, c speedupCase) (_ float64, err error) {
-	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: 1, ConvertOnly: laptops, Cores: b.cores, Speeds: []float64{1.8, 0.3}, Flags: []string{"--slots", "1"}})
+	house := mesh.Config{Nodes: 1, ConvertOnly: laptops, Cores: b.cores, Speeds: []float64{1.8, 0.3}, Flags: []string{"--slots", "1"}}
+	m, err := startRig(ctx, b.settings, house)
 	if err != nil {
 		return 0, err
 	}
