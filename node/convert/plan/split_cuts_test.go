@@ -91,7 +91,8 @@ func TestSplitSizesSegmentsByTheWorkThatIsLeft(t *testing.T) {
 		slots           []int
 		all, left, want float64 // CPU seconds
 	}{
-		{"the slots of all machines share the work", []int{1, 3}, 300, 120, 15},
+		{"the slots of all machines share the work", []int{1, 1, 2}, 300, 120, 15},
+		{"two machines get longer segments", []int{1, 3}, 300, 120, 20},
 		{"one small machine gets longer segments", []int{2}, 300, 120, 50},
 		{"eight slots are assumed", nil, 300, 120, 10},
 		{"a segment takes a minute at most", nil, 3000, 3000, 60},
