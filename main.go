@@ -51,7 +51,7 @@ func main() {
 	}
 	env := client.NewEnv(ctx)
 	env.Shell, env.LocalURL, env.StartNode = local.ShellToken, node.LocalURL, local.StartTempNode
-	env.StartInvitingNode, env.StayAwake = local.StartInvitingNode, awake.While
+	env.StartInvitingNode, env.StayAwake = local.InvitingNodeOf(version), awake.While
 	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))

@@ -283,6 +283,9 @@ func (n *Node) Strength() httpapi.Strength {
 		return httpapi.Strength{Text: errOnlyConverts.Msg}
 	}
 	s := n.cluster.Strength()
+	if n.invited != nil {
+		return httpapi.Strength{Nodes: s.Nodes, Voters: s.Voters, Alive: s.Alive, Text: "this node runs for one command"}
+	}
 	// Pings notice a failure seconds before gossip does, and the findings already report it.
 	responding := s.Voters
 	for _, other := range n.members() {

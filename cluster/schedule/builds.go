@@ -83,6 +83,7 @@ func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*can
 	if !slices.ContainsFunc(nodes, func(c *candidate) bool { return c.Builds&mask != nodes[0].Builds&mask }) {
 		return nodes
 	}
+	p.chooseBuildsInOrder()
 	groups := p.buildGroups(preferring(nodes, func(c *candidate) bool { return c.canRun(k.Needs) && c.hasDisk(l) }), k, l, mask)
 	groups = preferring(groups, func(g *buildGroup) bool { return !g.defeated })
 	ends := cautiousEnds(groups)
@@ -95,8 +96,56 @@ func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*can
 			best = g
 		}
 	}
-	p.queued[best.build] += best.left
+	p.chosen[k.Job] = choice{k, best.build, best.left}
 	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best.build })
+}
+
+// A choice is that of a build for a film.
+type choice struct {
+	segment *state.Task
+	build   uint64
+	left    float64 // see [buildGroup]
+}
+
+// compareJobs orders the jobs of two tasks by which comes first.
+func compareJobs(a, b *state.Task) int {
+	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Created, b.Created), cmp.Compare(a.Job, b.Job))
+}
+
+// chooseBuildsInOrder chooses the builds for the first films that wait. Each choice depends on the earlier ones, and must be the same
+// whichever film a planner asks about first.
+func (p *planner) chooseBuildsInOrder() {
+	const most = 32
+	if p.chosen != nil {
+		return
+	}
+	p.chosen = map[state.JobID]choice{}
+	var films []*state.Task
+	for priority := state.High; priority >= p.lowest; priority-- {
+		for first := range p.view.FirstWaiting(priority, state.LongQueue) {
+			queue := p.view.QueueOf(first)
+			for k, seen := queue.Next(), 0; k != nil && len(films) < most && seen < missesOfUser; k, seen = queue.Next(), seen+1 {
+				if k.Kind == state.Segment {
+					films = append(films, k)
+					queue.SkipJob(k)
+				}
+			}
+		}
+	}
+	slices.SortFunc(films, compareJobs)
+	for _, k := range films {
+		p.barredFrom(k, p.loanOf(k))
+	}
+}
+
+// queuedBefore returns the work of earlier films that a build has got.
+func (p *planner) queuedBefore(k *state.Task, build uint64) (seconds float64) {
+	for _, id := range slices.Sorted(maps.Keys(p.chosen)) {
+		if c := p.chosen[id]; c.build == build && compareJobs(c.segment, k) < 0 {
+			seconds += c.left
+		}
+	}
+	return seconds
 }
 
 // mayTakeFrom reports whether a group may take a film from the one that has begun it.
@@ -123,7 +172,7 @@ func (p *planner) buildGroups(nodes []*candidate, k *state.Task, l loan, mask ui
 	for _, c := range nodes {
 		build := c.Builds & mask
 		if byBuild[build] == nil {
-			byBuild[build] = &buildGroup{build: build, ahead: p.queued[build]}
+			byBuild[build] = &buildGroup{build: build, ahead: p.queuedBefore(k, build)}
 		}
 		byBuild[build].add(c, p.throughput(c, k, l), p.secondsTaken(c, state.LongQueue))
 	}

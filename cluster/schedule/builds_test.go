@@ -124,3 +124,17 @@ func TestBuildsLetAGroupThatReturnsContinue(t *testing.T) {
 		t.Errorf("got %s, want the group with most of the film", got)
 	}
 }
+
+func TestBuildsAreChosenAlikeForPlansAndReleases(t *testing.T) {
+	m := upgraded(t)
+	m.film("ana", "a", 10)
+	m.film("ana", "b", 10)
+	m.finish("a-1", "n1", time.Minute, 0)
+	m.assign(now, "a-2", "n1", "b-1", "n2")
+	nodes := []Node{{ID: "n1", Slots: 1, Pace: 1, Builds: 1}, {ID: "n2", Slots: 2, Pace: 3, Builds: 2}}
+	p := newPlanner(m.s.View(), Mesh{Nodes: nodes, BuildMask: func(uint64, string) uint64 { return 0xf }}, now, state.Idle)
+	second, _ := m.s.View().Task("b-1")
+	if barred, planned := p.barredFrom(&second, loan{}), m.plannedOn(now, nodes...); barred["n2"] || planned != "map[n2:1]" {
+		t.Errorf("got the barred nodes %v and the plan %s, want the second film to stay on n2", barred, planned)
+	}
+}

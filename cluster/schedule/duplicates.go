@@ -34,7 +34,7 @@ func (p *planner) duplicateLate(most int) {
 		if len(p.heap.nodes) == 0 || len(p.plan) >= most {
 			return
 		}
-		o, free := p.placeBeside(a.Task)
+		o, free := p.placeBeside(a)
 		if o.node == nil || !p.isWorthDuplicating(a, o) {
 			continue
 		}
@@ -56,7 +56,8 @@ func (p *planner) lateAttempts() (all []lateAttempt) {
 		for _, k := range c.running[p.lane] {
 			a := lateAttempt{k, p.forecastOf(c, k), c}
 			encodes := p.mesh.showsPace(k) || isSound(k)
-			if encodes && !k.IsDuplicated() && len(k.Tries) < mostTries && a.left > leastSaving && (a.isGamble() || p.hasEvidence(c, a)) {
+			isLate := a.overdue || len(k.Tries) < mostTries && (a.isGamble() || p.hasEvidence(c, a))
+			if encodes && isLate && !k.IsDuplicated() && a.left > leastSaving && !p.yields(k) {
 				all = append(all, a)
 			}
 		}
@@ -65,6 +66,16 @@ func (p *planner) lateAttempts() (all []lateAttempt) {
 		return cmp.Or(cmp.Compare(b.left, a.left), compareAttempts(a.Task, b.Task))
 	})
 	return all[:min(len(all), maxExamined)]
+}
+
+// yields reports whether a task of a higher priority waits in the same queue.
+func (p *planner) yields(k *state.Task) bool {
+	for priority := state.High; priority > k.Priority; priority-- {
+		for range p.view.FirstWaiting(priority, k.Queue()) {
+			return true
+		}
+	}
+	return false
 }
 
 func isSound(k *state.Task) bool { return k.Kind == state.Audio || k.Kind == state.AudioPiece }
@@ -90,12 +101,14 @@ func (p *planner) hasEvidence(c *candidate, a lateAttempt) bool {
 }
 
 // placeBeside is like [planner.place] for a task that runs.
-func (p *planner) placeBeside(k *state.Task) (_ offer, free bool) {
+func (p *planner) placeBeside(late lateAttempt) (_ offer, free bool) {
+	k := late.Task
 	r, n := p.rule(k)
 	r.barred = maps.Collect(maps.All(r.barred))
 	r.barred[k.Node], r.allowExcluded = true, false
 	for _, a := range k.Tries {
-		r.barred[a.Node] = r.barred[a.Node] || a.Reason != state.ReasonOvertaken || a.Number > k.Attempt
+		lostToIt := a.Number > k.Attempt && !late.overdue
+		r.barred[a.Node] = r.barred[a.Node] || lostToIt || a.Reason != state.ReasonOvertaken && !lacksFont(a)
 	}
 	return p.choose(k, r, n)
 }
@@ -188,7 +201,7 @@ func (p *planner) isPassed(c *candidate, k *state.Task) bool {
 		return false
 	}
 	own, other := p.forecastOf(c, k), p.forecastOf(rival, k.Other())
-	if other.excess == 0 || other.done <= own.done || other.silent {
+	if other.excess == 0 || other.done <= own.done || other.silent || other.overdue {
 		return false
 	}
 	slower := k.Attempt < k.Duplicate.Attempt || own.excess > 0 && own.left > alike*other.left+leastSaving
@@ -207,5 +220,8 @@ func (p *planner) hasLostFilm(c *candidate, k *state.Task) bool {
 			return false
 		}
 	}
-	return !p.filmOf(k.Job).finishedOn[c.ID] && c.canRun(k.Needs) && p.barredFrom(k, p.loanOf(k))[c.ID]
+	f := p.filmOf(k.Job)
+	othersBegan := slices.ContainsFunc(p.nodes, func(other *candidate) bool { return f.begunOn[other.ID] && !p.shareFilms(c, other, k) })
+	isRivalled := k.IsDuplicated() || othersBegan && len(k.Tries) == 0
+	return isRivalled && !f.finishedOn[c.ID] && c.canRun(k.Needs) && p.barredFrom(k, p.loanOf(k))[c.ID]
 }

@@ -149,11 +149,16 @@ type forecast struct {
 	excess float64 // how many times as long as expected it takes, by its progress; 0 if that is not known
 	done   float64 // passes, with the fraction of the current one
 	silent bool    // it has not moved at the last poll
+
+	overdue bool // it runs on a helper, and has taken so long that its progress is no longer believed
 }
 
 // forecastOf returns that of an attempt on a node. The tasks of other queues slow it down until they end.
 func (p *planner) forecastOf(c *candidate, k *state.Task) forecast {
 	f, beside := p.forecastAlone(c, k), 0.0
+	if over := p.secondsOverdue(c, k); over > 0 {
+		f.left, f.overdue = max(f.left, over), true
+	}
 	if c.crowding() == 1 || f.excess == 0 {
 		return f
 	}
@@ -168,6 +173,16 @@ func (p *planner) forecastOf(c *candidate, k *state.Task) forecast {
 	return f
 }
 
+// secondsOverdue returns by how much the attempt of a helper has exceeded several times what was expected at its start.
+func (p *planner) secondsOverdue(c *candidate, k *state.Task) float64 {
+	const patience = 3
+	if !c.Helper {
+		return 0
+	}
+	promised := cmp.Or(p.timing.attempts[idOf(k)].promised, p.slotSeconds(c, k)) + p.ownTransfer(c, k)*float64(c.tasks[k.Queue()])
+	return p.now.Sub(k.AssignedAt).Seconds() - patience*promised - leastOverdue
+}
+
 func (p *planner) forecastAlone(c *candidate, k *state.Task) forecast {
 	a, watched := p.timing.attempts[idOf(k)]
 	if !watched {
@@ -176,7 +191,8 @@ func (p *planner) forecastAlone(c *candidate, k *state.Task) forecast {
 	elapsed, silent := max(0, p.now.Sub(a.began).Seconds()), a.seen.Sub(a.moved).Seconds()
 	f := forecast{excess: a.rate() / p.slotSeconds(c, k), done: float64(a.restarts) + a.last.fraction, silent: silent > 0}
 	if f.excess > 0 || f.done >= 1 {
-		f.left = max(a.rate()*(1-a.last.fraction)*c.share(k, 0)-p.now.Sub(a.moved).Seconds(), silent, minCost)
+		stuck := a.seen.Sub(a.rose).Seconds()
+		f.left = max(a.rate()*(1-a.last.fraction)*c.share(k, 0)-p.now.Sub(a.rose).Seconds(), stuck, minCost)
 		return f
 	}
 	expected := p.slotSeconds(c, k)*c.share(k, 0) + p.ownTransfer(c, k)*float64(max(1, c.tasks[k.Queue()]))

@@ -32,6 +32,9 @@ const justWorked = 30 * time.Second
 func Idle(v *state.View, m Mesh, now time.Time) map[state.NodeID]Obstacle {
 	p, all := newPlanner(v, m, now, state.Idle), map[state.NodeID]Obstacle{}
 	var able []state.NodeID
+	for _, a := range Plan(v, m, now) {
+		able = append(able, a.Node)
+	}
 	for _, k := range p.typicalTasks() {
 		p.buildHeap(k.Queue())
 		r, n := p.rule(k)
@@ -64,7 +67,7 @@ func (p *planner) typicalTasks() (all []*state.Task) {
 	const most = 8
 	add := func(k *state.Task) {
 		encodes := k.Kind == state.Segment || k.Kind == state.Convert || k.Kind == state.FirstPass
-		if encodes && len(all) < most && !slices.ContainsFunc(all, func(other *state.Task) bool { return other.Job == k.Job }) {
+		if encodes && len(all) < most && p.hasSettled(k) && !slices.ContainsFunc(all, func(other *state.Task) bool { return other.Job == k.Job }) {
 			all = append(all, k)
 		}
 	}
@@ -81,6 +84,13 @@ func (p *planner) typicalTasks() (all []*state.Task) {
 		}
 	}
 	return all
+}
+
+// hasSettled reports whether the job of a task is old enough for the nodes to have been compared, and to have got their first tasks.
+func (p *planner) hasSettled(k *state.Task) bool {
+	const settling = 3 * time.Second
+	job, _ := p.view.Job(k.Job)
+	return p.now.Sub(job.CreatedAt) >= settling
 }
 
 // obstacle returns the first reason for which an idle node does not get a task.

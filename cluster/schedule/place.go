@@ -53,7 +53,7 @@ type planner struct {
 	fastest float64 // the smallest pace
 	uneven  bool    // some node is slower than others, or may have a slow line
 
-	queued map[uint64]float64 // build -> seconds of a slot for the films that this plan has left to it
+	chosen map[state.JobID]choice // nil until [planner.chooseBuildsInOrder]
 	barred map[segmentGroup]map[state.NodeID]bool
 
 	members []*candidate                   // the nodes that are no helpers
@@ -68,7 +68,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 	p := &planner{
 		view: v, now: now, lowest: lowest, mesh: m, timing: cmp.Or(m.Timing, &Timing{}), byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
 		memory: map[string]float64{}, capable: map[uint64]int{}, shares: map[state.JobID][]Share{},
-		queued: map[uint64]float64{}, barred: map[segmentGroup]map[state.NodeID]bool{}, films: map[state.JobID]*film{},
+		barred: map[segmentGroup]map[state.NodeID]bool{}, films: map[state.JobID]*film{},
 	}
 	for _, n := range m.Nodes {
 		c := &candidate{Node: n, heapIndex: -1}
@@ -276,7 +276,7 @@ func (p *planner) rule(k *state.Task) (rule, need) {
 	}
 	for _, a := range k.Tries {
 		switch {
-		case a.Cause == state.Moved && (a.Reason == state.AwaitedUpload || a.Reason == state.ReasonOvertaken):
+		case a.Cause == state.Moved && (a.Reason == state.AwaitedUpload || a.Reason == state.ReasonOvertaken || lacksFont(a)):
 		case a.Cause == state.Moved:
 			r.moved = append(r.moved, a.Node)
 		case !slices.Contains(r.failed, a.Node):

@@ -50,9 +50,10 @@ type simNode struct {
 	dead    bool
 	known   bool // the leader has noticed its death
 	running []*simTask
-	queue   []*simTask // that wait for a slot
-	at      time.Time  // up to which its tasks have advanced
-	changes int        // tells outdated events
+	queue   []*simTask                    // that wait for a slot
+	at      time.Time                     // up to which its tasks have advanced
+	changes int                           // tells outdated events
+	claims  func(seconds float64) float64 // the progress that it reports; nil: the real one
 }
 
 type simTask struct {
@@ -359,6 +360,9 @@ func (n *simNode) progress(lookahead float64) map[state.TaskID]Progress {
 	}
 	for _, task := range n.running {
 		all[task.ID] = Progress{Fraction: max(0, task.done/task.work-lookahead/cost(&task.Task)), Moved: int64(1e6*task.done - task.fetch)}
+		if n.claims != nil {
+			all[task.ID] = Progress{Fraction: n.claims(n.at.Sub(task.began).Seconds()), Moved: n.at.Unix()}
+		}
 	}
 	return all
 }

@@ -28,9 +28,11 @@ type timedAttempt struct {
 	task     *state.Task
 	transfer float64   // expected seconds until it has its input
 	expected float64   // slot seconds, as of the last poll
+	promised float64   // likewise at the first
 	began    time.Time // when it got its slot
 	seen     time.Time // at the last poll
 	moved    time.Time // when its progress last changed
+	rose     time.Time // when its fraction last did
 	answers  bool      // its node has answered the last poll
 	progress Progress
 	used     float64 // slot seconds until seen
@@ -66,6 +68,9 @@ func (a *timedAttempt) update(heard Reports, share float64, now time.Time) {
 	if p != a.progress || p.Waiting {
 		a.moved = now
 	}
+	if p.Fraction != a.progress.Fraction {
+		a.rose = now
+	}
 	at := mark{a.used, p.Fraction}
 	switch {
 	case p.Fraction < a.last.fraction:
@@ -90,7 +95,7 @@ func (a *timedAttempt) sample(seconds, weight float64) sample {
 // sampleSoFar returns one from the progress of an attempt, if there is any.
 func (a *timedAttempt) sampleSoFar() (sample, bool) {
 	start := max(0, a.first.used-a.first.fraction*a.rate()-a.transfer)
-	return a.sample(start+a.rate(), min(1, (a.last.used-a.first.used)/wellWatched)), a.rate() > 0 && a.restarts == 0
+	return a.sample(max(start+a.rate(), a.used-a.transfer), min(1, (a.last.used-a.first.used)/wellWatched)), a.rate() > 0 && a.restarts == 0
 }
 
 // wellWatched is the slot seconds of progress that say as much as a finished task.
@@ -113,7 +118,7 @@ func (a *timedAttempt) lastSample(k *state.Task) (sample, bool) {
 		return a.sample(own(k.FinishedAt.Sub(k.BeganAt).Seconds())*speedUp, 1), true
 	}
 	overtaken := k.State == state.Finished && k.Attempt > a.task.Attempt && a.answers && !a.progress.Waiting
-	if overtaken && a.rate() == 0 {
+	if overtaken && (a.rate() == 0 || a.restarts > 0) {
 		return a.sample(atLeast*own(a.used), 1), atLeast*own(a.used) > a.expected
 	}
 	return a.sampleSoFar()
@@ -136,6 +141,7 @@ func (t *Timer) Measure(v *state.View, m Mesh, heard Reports, now time.Time) *Ti
 		share := 1.0
 		if c := p.byID[k.Node]; c != nil {
 			share, a.expected = c.share(k, 0)*c.crowding(), p.slotSeconds(c, k)
+			a.promised = cmp.Or(a.promised, a.expected)
 			a.transfer = max(a.transfer, p.ownTransfer(c, k))
 		}
 		a.twice = a.twice || k.IsDuplicated()

@@ -33,6 +33,9 @@ func (p *planner) filmOf(job state.JobID) *film {
 		if k.Kind == state.Segment && (k.State == state.Assigned || k.State == state.Finished) {
 			f.begunOn[k.Node], f.finishedOn[k.Node] = true, f.finishedOn[k.Node] || k.State == state.Finished
 		}
+		if k.Kind == state.Segment && k.IsDuplicated() {
+			f.begunOn[k.Duplicate.Node] = true
+		}
 	}
 	if slices.Sort(costs); len(costs) > 0 {
 		f.median = costs[len(costs)/2]

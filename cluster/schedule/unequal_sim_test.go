@@ -85,6 +85,11 @@ func (s *simulation) runToEnd(t *testing.T, seed uint64) time.Duration {
 		if j.State != state.Done {
 			t.Fatalf("seed %d: after %v, %s is %s: %s", seed, took, j.ID, j.State, j.Error)
 		}
+		for k := range s.s.View().TasksOf(j.ID) {
+			if len(k.Tries) > mostTries+1 {
+				t.Errorf("seed %d: %s took %d attempts", seed, k.ID, len(k.Tries)+1)
+			}
+		}
 	}
 	return took
 }

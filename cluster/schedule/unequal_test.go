@@ -184,6 +184,11 @@ func TestIdleNodeHasAReason(t *testing.T) {
 		m.assign(now, "f-2", "n2")
 		m.do(state.ReleaseTasks{Releases: []state.Release{{Task: "f-2", Attempt: 1, Cause: state.Moved, Reason: state.ReasonNoFont, Avoid: true}}, At: now})
 	}
+	lentTooOften := func(m *mesh) {
+		for _, task := range []string{"f-2", "f-2", "f-3", "f-3"} {
+			m.failed(task, now)
+		}
+	}
 	for _, row := range []struct {
 		node   Node
 		before func(*mesh)
@@ -196,7 +201,7 @@ func TestIdleNodeHasAReason(t *testing.T) {
 		{Node{Line: 1e3}, nil, SlowLine},
 		{Node{Line: 1e9, Pace: 50}, nil, SlowProcessor},
 		{Node{Line: 1e9}, noFont, LacksFont},
-		{Node{Line: 1e9}, func(m *mesh) { m.failed("f-2", now); m.failed("f-2", now) }, NotLent},
+		{Node{Line: 1e9}, lentTooOften, NotLent},
 	} {
 		m := upgraded(t)
 		m.largeFilm(3)
@@ -208,7 +213,7 @@ func TestIdleNodeHasAReason(t *testing.T) {
 		later, nodes := now.Add(10*time.Second), []Node{{ID: "n1", Slots: 1, Pace: 1, Builds: 1}, row.node}
 		fleet := Mesh{Nodes: nodes, BuildMask: func(uint64, string) uint64 { return 0xf }}
 		got, planned := Idle(m.s.View(), fleet, later), written(Plan(m.s.View(), fleet, later))
-		if got["n2"] != row.want || got["n1"] != NoObstacle || row.want != NotLent && (planned == "") == (row.want == NoObstacle) {
+		if got["n2"] != row.want || got["n1"] != NoObstacle || (planned == "") == (row.want == NoObstacle) {
 			t.Errorf("%+v: got %v and the plan %q, want %v", row.node, got, planned, row.want)
 		}
 	}
@@ -223,6 +228,21 @@ func TestTransferCountsTheBytesThatAHelperLacks(t *testing.T) {
 	for id, want := range map[state.NodeID]float64{"n2": 90, "n3": 100} {
 		if got := p.transferSeconds(p.byID[id], &k, p.loanOf(&k)); got != want {
 			t.Errorf("%s: got %v s, want %v", id, got, want)
+		}
+	}
+}
+
+func TestDuplicateEndsAJobWhoseHelperIsAlwaysAlmostDone(t *testing.T) {
+	for name, claim := range map[string]func(seconds float64) float64{
+		"stuck":    func(seconds float64) float64 { return min(0.99, seconds/3) },
+		"creeping": func(seconds float64) float64 { return 1 - 1/(1+seconds) },
+		"looping":  func(seconds float64) float64 { return math.Mod(seconds/5, 1) },
+	} {
+		s := newSimulation(t, 2, 1)
+		s.pollEvery, s.nodes[1].Helper, s.nodes[1].Line, s.nodes[1].slow, s.nodes[1].claims = time.Second, true, 1e9, 1e6, claim
+		s.add("ana", "f", shrinkingTasks("f", 120, 2, 0)...)
+		if took := s.run(10 * time.Minute); !s.over() || took > 5*time.Minute {
+			t.Errorf("%s: got %v for two minutes of work", name, took)
 		}
 	}
 }

@@ -45,7 +45,7 @@ var idleTexts = map[IdleCode][2]string{
 	IdleNoFFmpeg: {"it has no FFmpeg", "Install FFmpeg on it, and restart malla there."},
 	IdleEncoder:  {"its FFmpeg or its malla lacks something that this conversion needs", "Install a complete FFmpeg and the same malla on it."},
 	IdleVersion: {"its version of FFmpeg cannot share this film with the others",
-		"Install the same FFmpeg everywhere, choose H.264, or convert several films at once."},
+		"Install the same FFmpeg everywhere, choose H.264, or convert more films at once."},
 	IdleFont:     {"it lacks a font for these subtitles", "Install the same fonts everywhere."},
 	IdleDisk:     {"its disk has too little free space", "Free some space, or start it with a smaller --reserve."},
 	IdleMemory:   {"it has too little free memory", "Close other programs on it, or convert to a lower resolution."},

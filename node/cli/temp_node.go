@@ -22,15 +22,17 @@ import (
 // StartTempNode starts a node in this process that only this machine can reach. Its data is in the
 // user's cache under key, so that the same command finds its finished segments again.
 func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
-	return startTempNode(ctx, key, false)
+	return startTempNode(ctx, key, false, "")
 }
 
-// StartInvitingNode is like [StartTempNode], but convert-only nodes on other machines can join that node.
-func StartInvitingNode(ctx context.Context, key string) (cli.TempNode, error) {
-	return startTempNode(ctx, key, true)
+// InvitingNodeOf returns a function like [StartTempNode], whose node convert-only nodes on other machines can join. They see its version.
+func InvitingNodeOf(version string) func(context.Context, string) (cli.TempNode, error) {
+	return func(ctx context.Context, key string) (cli.TempNode, error) {
+		return startTempNode(ctx, key, true, version)
+	}
 }
 
-func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode, error) {
+func startTempNode(ctx context.Context, key string, invites bool, version string) (cli.TempNode, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return cli.TempNode{}, err
@@ -43,6 +45,7 @@ func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode,
 	}
 	cfg := tempNodeConfig(filepath.Join(dir, "data"))
 	if invites {
+		cfg.Version = version
 		cfg.Invite, cfg.NoDiscovery = filepath.Join(cache, "malla", "invited.json"), os.Getenv("MALLA_NO_DISCOVERY") != ""
 	}
 	_, missing := os.Stat(cfg.Data)
@@ -67,6 +70,7 @@ func startTempNode(ctx context.Context, key string, invites bool) (cli.TempNode,
 		started.Files = localFiles{n.LocalFiles()}
 	}
 	if invites {
+		cfg.Version = version
 		code, err := n.InvitationCode(ctx)
 		if err != nil {
 			return cli.TempNode{}, errors.Join(err, stop(true))

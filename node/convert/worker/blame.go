@@ -93,12 +93,13 @@ func (w *Worker) faultyNodes(t *taskRun) (faulty []state.NodeID) {
 	return faulty
 }
 
-// othersMayHaveFonts reports whether a task should go to another node if this one lacks a font for its subtitles. If it
-// comes back all the same, it is encoded with a note.
+// othersMayHaveFonts reports whether a task should go to another node if this one lacks a font for its subtitles. Once the
+// job avoids all nodes, all may encode it again, with a note.
 func (t *taskRun) othersMayHaveFonts(cfg *Config) bool {
 	cameBack := slices.ContainsFunc(t.task.Tries, func(a state.Attempt) bool { return a.Node == cfg.Node && a.Reason == state.ReasonNoFont })
 	if cameBack || cfg.Workers == nil || cfg.State.View().Level() < state.PreserveLevel {
 		return false
 	}
-	return slices.ContainsFunc(cfg.Workers(t.task.Needs), func(id state.NodeID) bool { return id != cfg.Node && !slices.Contains(t.job.Avoid, id) })
+	nodes := cfg.Workers(t.task.Needs)
+	return len(nodes) > 1 && slices.ContainsFunc(nodes, func(id state.NodeID) bool { return !slices.Contains(t.job.Avoid, id) })
 }

@@ -1,7 +1,9 @@
 package lending_test
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -34,6 +36,25 @@ func TestLendingDoesNotWaitForASlowLaptop(t *testing.T) {
 		t.Errorf("got %+v, want the laptop's segment from node1", job.Tasks)
 	}
 	poll.UntilTrue(t, "the laptop has stopped its attempt", func() bool { return len(laptop.Logged("task stopped")) > 0 })
+}
+
+func TestLendingRescuesASegmentOfItsHost(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	hangsOnce := fmt.Sprintf("! mkdir %q 2>/dev/null || exec tail -f /dev/null", filepath.Join(t.TempDir(), "once"))
+	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+		cfg.Slots, cfg.FFmpeg = 1, ffmpegtest.FastSegments(t, "ultrafast", hangsOnce)
+	})
+	admin := m.Node(0).Admin()
+	laptop := lend(t, m, admin, func(_ int, cfg *node.Config) { cfg.Slots, cfg.FFmpeg = 1, ffmpegtest.FastSegments(t, "ultrafast", "") })
+	film, _ := numberedFilm(t)
+	e2e.Upload(t, admin, "film.mp4", film)
+	job := awaitFilm(t, admin, convert(t, admin, "film.mp4", "mp4", slowly))
+	if !slices.ContainsFunc(job.Tasks, func(k api.Task) bool {
+		return k.Node == laptop.Name() && len(k.Attempts) == 1 && k.Attempts[0].Node == "node1"
+	}) {
+		t.Errorf("got %+v, want the segment of node1 from the laptop", job.Tasks)
+	}
 }
 
 func TestLendingLeavesSubtitlesToANodeWithTheirFont(t *testing.T) {

@@ -57,7 +57,8 @@ func sessionOf(r *http.Request) *session { return r.Context().Value(sessionKey{}
 // isCurrent reports whether the state assigns an attempt to a helper.
 func (h *Host) isCurrent(s *session, a wire.Attempt) bool {
 	k, _ := h.cfg.State.View().Task(a.Task)
-	return k.State == state.Assigned && k.Node == s.id && k.Attempt == a.Number
+	own := k.AsAttempt(a.Number)
+	return own.State == state.Assigned && own.Node == s.id && own.Attempt == a.Number
 }
 
 func sendJSON(w http.ResponseWriter, v any) {

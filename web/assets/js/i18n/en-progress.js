@@ -56,7 +56,7 @@ export default {
   'idle.encoder': 'its FFmpeg or its malla lacks something that this conversion needs',
   'idle.cure.encoder': 'Install a complete FFmpeg and the same malla on it.',
   'idle.ffmpeg_version': 'its version of FFmpeg cannot share this film with the others',
-  'idle.cure.ffmpeg_version': 'Install the same FFmpeg everywhere, choose H.264, or convert several films at once.',
+  'idle.cure.ffmpeg_version': 'Install the same FFmpeg everywhere, choose H.264, or convert more films at once.',
   'idle.font': 'it lacks a font for these subtitles',
   'idle.cure.font': 'Install the same fonts everywhere.',
   'idle.disk': 'its disk has too little free space',

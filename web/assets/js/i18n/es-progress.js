@@ -56,7 +56,7 @@ export default {
   'idle.encoder': 'a su FFmpeg o a su malla le falta algo que esta conversión necesita',
   'idle.cure.encoder': 'Instala en él un FFmpeg completo y la misma versión de malla.',
   'idle.ffmpeg_version': 'su versión de FFmpeg no puede compartir esta película con los demás',
-  'idle.cure.ffmpeg_version': 'Instala el mismo FFmpeg en todos, elige H.264 o convierte varias películas a la vez.',
+  'idle.cure.ffmpeg_version': 'Instala el mismo FFmpeg en todos, elige H.264 o convierte más películas a la vez.',
   'idle.font': 'le falta una fuente para estos subtítulos',
   'idle.cure.font': 'Instala las mismas fuentes en todos los equipos.',
   'idle.disk': 'su disco tiene poco espacio libre',
