@@ -410,6 +410,9 @@ type ConvertWhole struct {
 }
 
 func (c ConvertWhole) level() int {
+	if c.New.countsBytes() {
+		return PreserveLevel
+	}
 	if c.New.needsFilmLevel() {
 		return FilmLevel
 	}

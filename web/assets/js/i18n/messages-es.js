@@ -323,7 +323,6 @@ export const messages = {
   'its node was paused': 'su nodo se puso en pausa',
   'its node was stopped': 'su nodo se detuvo',
   'its node was switched off or disconnected': 'su nodo se apagó o se desconectó',
-  'it took far longer than the other segments, so it was moved to another node': 'tardaba mucho más que los demás segmentos, así que pasó a otro nodo',
   'another node was faster': 'otro nodo fue más rápido',
   'its node has no font for some characters of the subtitles': 'su nodo no tiene ninguna fuente para algunos caracteres de los subtítulos',
   'the memory of its node ran short, so it was moved to another one': 'su nodo se quedaba sin memoria, así que pasó a otro',
