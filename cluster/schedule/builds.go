@@ -75,8 +75,8 @@ type buildGroup struct {
 }
 
 // withOneBuild returns the nodes with the build that gets a film: that which would finish it first. A film with finished segments moves only if
-// its group is gone or fails, or if a group with a member would finish it sooner even from the start. Those segments stay until the assembly,
-// so a group that returns continues.
+// its group is gone or fails, or if a group with a member would finish it sooner even from the start, and after the user's other films. Those
+// segments stay until the assembly, so a group that returns continues.
 func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*candidate {
 	const sooner = 0.9
 	mask := p.mesh.BuildMask(k.Needs, k.Class)
@@ -92,6 +92,9 @@ func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*can
 	})
 	best := holder
 	for _, g := range groups {
+		if g != holder && !g.finished && !holder.latest.IsZero() {
+			g.ahead += p.queuedAfter(k, holder.build, mask)
+		}
 		if g.mayTakeFrom(holder) && ends(g) < sooner*ends(best) {
 			best = g
 		}
@@ -120,20 +123,19 @@ func (p *planner) chooseBuildsInOrder() {
 		return
 	}
 	p.chosen = map[state.JobID]choice{}
-	var films []*state.Task
 	for priority := state.High; priority >= p.lowest; priority-- {
 		for first := range p.view.FirstWaiting(priority, state.LongQueue) {
 			queue := p.view.QueueOf(first)
-			for k, seen := queue.Next(), 0; k != nil && len(films) < most && seen < missesOfUser; k, seen = queue.Next(), seen+1 {
+			for k, seen := queue.Next(), 0; k != nil && len(p.waitingFilms) < most && seen < missesOfUser; k, seen = queue.Next(), seen+1 {
 				if k.Kind == state.Segment {
-					films = append(films, k)
+					p.waitingFilms = append(p.waitingFilms, k)
 					queue.SkipJob(k)
 				}
 			}
 		}
 	}
-	slices.SortFunc(films, compareJobs)
-	for _, k := range films {
+	slices.SortFunc(p.waitingFilms, compareJobs)
+	for _, k := range p.waitingFilms {
 		p.barredFrom(k, p.loanOf(k))
 	}
 }
@@ -143,6 +145,21 @@ func (p *planner) queuedBefore(k *state.Task, build uint64) (seconds float64) {
 	for _, id := range slices.Sorted(maps.Keys(p.chosen)) {
 		if c := p.chosen[id]; c.build == build && compareJobs(c.segment, k) < 0 {
 			seconds += c.left
+		}
+	}
+	return seconds
+}
+
+// queuedAfter returns the work of the user's later films of the same kind, unless a build has begun them. Others can do that instead of
+// repeating its work.
+func (p *planner) queuedAfter(k *state.Task, build, mask uint64) (seconds float64) {
+	for _, later := range p.waitingFilms {
+		if later.Owner != k.Owner || later.Priority != k.Priority || later.Needs != k.Needs || compareJobs(k, later) >= 0 {
+			continue
+		}
+		f := p.filmOf(later.Job)
+		if !slices.ContainsFunc(p.nodes, func(c *candidate) bool { return f.begunOn[c.ID] && c.Builds&mask == build }) {
+			seconds += p.fastestSeconds(later) * f.waiting / cost(later)
 		}
 	}
 	return seconds

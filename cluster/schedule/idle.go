@@ -114,6 +114,8 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 		return p.whyAvoided(c, k.Job)
 	case r.barred[c.ID] && slices.ContainsFunc(p.members, func(m *candidate) bool { return m.Slots > 0 && m.Builds == 0 }): // it is still testing them
 		return NoObstacle
+	case r.barred[c.ID] && p.mayDuplicate(k.Queue()) && p.segmentToCompare(c) != nil:
+		return NoObstacle
 	case r.barred[c.ID]:
 		return OtherBuild
 	case slower && own.transfer > own.takes/2 && c.Helper:

@@ -53,8 +53,9 @@ type planner struct {
 	fastest float64 // the smallest pace
 	uneven  bool    // some node is slower than others, or may have a slow line
 
-	chosen map[state.JobID]choice // nil until [planner.chooseBuildsInOrder]
-	barred map[segmentGroup]map[state.NodeID]bool
+	chosen       map[state.JobID]choice // nil until [planner.chooseBuildsInOrder]
+	waitingFilms []*state.Task          // a segment of each, in that order
+	barred       map[segmentGroup]map[state.NodeID]bool
 
 	members []*candidate                   // the nodes that are no helpers
 	films   map[state.JobID]*film          // see [planner.filmOf]

@@ -52,8 +52,12 @@ func TestUnequalNodesReachMostOfTheirSum(t *testing.T) {
 	suite.Long(t)
 	eachFilm(func(job string, total float64) {
 		s, work, _ := shrinkingFilm(t, job, total, 1, 1, 2, 4)
-		if share := float64(work) / 8 / float64(s.run(time.Hour)); share < 0.92 {
-			t.Errorf("%s of %v s: got %.2f of their sum, want 0.92", job, total, share)
+		want := 0.92
+		if total < 600 { // they end within 40 seconds, and learning the paces takes a few
+			want = 0.85
+		}
+		if share := float64(work) / 8 / float64(s.run(time.Hour)); share < want {
+			t.Errorf("%s of %v s: got %.2f of their sum, want %v", job, total, share, want)
 		}
 	})
 }

@@ -12,6 +12,7 @@ const memberLine = 100e6
 // A film has what the tasks of a job say about its input.
 type film struct {
 	median     float64 // cost of its waiting segments
+	waiting    float64 // the sum of those costs
 	frames     int
 	begunOn    map[state.NodeID]bool // the nodes that have fetched its head
 	finishedOn map[state.NodeID]bool // those that have finished a segment
@@ -25,7 +26,7 @@ func (p *planner) filmOf(job state.JobID) *film {
 	var costs []float64
 	for k := range p.view.TasksOf(job) {
 		if k.Kind == state.Segment && k.State == state.Waiting {
-			costs = append(costs, cost(k))
+			costs, f.waiting = append(costs, cost(k)), f.waiting+cost(k)
 		}
 		if k.Kind != state.AudioPiece {
 			f.frames = max(f.frames, k.To)

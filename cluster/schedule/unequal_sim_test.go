@@ -133,3 +133,15 @@ func (s *simulation) workOf(n *simNode) (longest time.Duration) {
 	}
 	return longest
 }
+
+func TestSimulationSlowerBuildKeepsItsFilmWhileOthersWait(t *testing.T) {
+	suite.Slow(t)
+	for _, row := range []struct{ films, slow, most float64 }{{3, 2.5, 0.9}, {4, 3, 0.85}, {6, 4.5, 0.9}} {
+		h := house{bytes: 20e3, bias: 1, lookahead: 0.1, films: slices.Repeat([]float64{100}, int(row.films)), machines: []simNode{
+			{Node: Node{Slots: 1, Builds: 1}, slow: 1}, {Node: Node{Slots: 1, Builds: 2, Helper: true, Line: 1e8}, slow: row.slow}}}
+		alone, s := h.start(t, 1).runToEnd(t, 0), h.start(t, 2)
+		if share := float64(s.runToEnd(t, 0)) / float64(alone); share > row.most {
+			t.Errorf("%+v: got %.2f of the time without the helper", row, share)
+		}
+	}
+}
