@@ -127,7 +127,8 @@ func TestSimulationAddedMachineDoesNotSlowAJob(t *testing.T) {
 func (s *simulation) workOf(n *simNode) (longest time.Duration) {
 	for _, task := range n.running {
 		longest = max(longest, s.at.Sub(task.began))
-		if job, _ := s.s.View().Job(task.Job); task.Kind == state.Segment && slices.ContainsFunc(s.nodes, func(o *simNode) bool { return o.Builds != n.Builds }) {
+		job, _ := s.s.View().Job(task.Job)
+		if task.Kind == state.Segment && slices.ContainsFunc(s.nodes, func(o *simNode) bool { return o.Builds != n.Builds }) {
 			longest = max(longest, s.at.Sub(job.StartedAt))
 		}
 	}

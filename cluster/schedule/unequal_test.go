@@ -66,7 +66,8 @@ func TestPaceSizesTheWorkOfASlowNode(t *testing.T) {
 func TestPaceOfANodeWithoutMemoryHoldsNothingBack(t *testing.T) {
 	m := newMesh(t)
 	m.segments("f", 40)
-	if got := written(Plan(m.s.View(), Mesh{Nodes: []Node{{ID: "n1", Slots: 1, Pace: 1, Memory: 0.99}, {ID: "n2", Slots: 1, Pace: 30}}}, now)); got != "f-1>n2" {
+	nodes := []Node{{ID: "n1", Slots: 1, Pace: 1, Memory: 0.99}, {ID: "n2", Slots: 1, Pace: 30}}
+	if got := written(Plan(m.s.View(), Mesh{Nodes: nodes}, now)); got != "f-1>n2" {
 		t.Errorf("got %q, want the slow node", got)
 	}
 }

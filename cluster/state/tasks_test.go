@@ -98,7 +98,8 @@ func TestTasksThatMovedOnAreSkipped(t *testing.T) {
 	st.ok(FailTask{Task: "j1-1", Attempt: st.beginAttempt("j1-1", now), At: now})
 	st.beginAttempt("j1-1", now)
 	st.finish("j1-a", "n1", "sound")
-	st.ok(AssignTasks{Assignments: []Assignment{{Task: "gone", Node: "n2"}, {Task: "j1-1", Node: "n2"}, {Task: "j1-a", Node: "n2"}, {Task: "j1-2", Node: "n2"}}, At: now.Add(time.Hour)})
+	assignments := []Assignment{{Task: "gone", Node: "n2"}, {Task: "j1-1", Node: "n2"}, {Task: "j1-a", Node: "n2"}, {Task: "j1-2", Node: "n2"}}
+	st.ok(AssignTasks{Assignments: assignments, At: now.Add(time.Hour)})
 	st.wantTaskStates(Assigned, Assigned, Finished, Blocked)
 	if j, k := st.job("j1"), st.task("j1-1"); k.Node != "n1" || j.Assigned != "n2" || !j.StartedAt.Equal(now) {
 		t.Errorf("got the task on %s and the job on %s since %v, want n1, n2 and %v", k.Node, j.Assigned, j.StartedAt, now)

@@ -82,7 +82,8 @@ func TestLendingLeavesSubtitlesToANodeWithTheirFont(t *testing.T) {
 
 		job := e2e.WaitJob(t, admin, convert(t, admin, "film.mkv", "mp4", options))
 		lent := slices.ContainsFunc(job.Tasks, func(k api.Task) bool { return k.Node == laptop.Name() })
-		if job.Status != api.Completed || job.Segments < 2 || lent || slices.ContainsFunc(job.NoteDetails, hasBoxes) || len(laptop.Logged("task started")) == 0 {
+		if job.Status != api.Completed || job.Segments < 2 || lent || slices.ContainsFunc(job.NoteDetails, hasBoxes) ||
+			len(laptop.Logged("task started")) == 0 {
 			t.Errorf("got %+v, want the laptop to try, and node1 to make all segments", job)
 		}
 

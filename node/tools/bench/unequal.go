@@ -81,7 +81,8 @@ func (b *unequalBench) slow(ctx context.Context) error {
 	folder := filepath.Join(b.dir, "clips")
 	err := os.MkdirAll(folder, 0o700)
 	for i := range clips {
-		_, failed := timedFFmpeg(ctx, b.film, fmt.Sprintf("-ss %d -t %g -preset ultrafast -crf 15", 5*i, b.seconds/2), filepath.Join(folder, fmt.Sprint(i, ".mkv")))
+		options := fmt.Sprintf("-ss %d -t %g -preset ultrafast -crf 15", 5*i, b.seconds/2)
+		_, failed := timedFFmpeg(ctx, b.film, options, filepath.Join(folder, fmt.Sprint(i, ".mkv")))
 		err = errors.Join(err, failed)
 	}
 	if err != nil {
