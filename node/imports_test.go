@@ -211,7 +211,7 @@ var mediaLayers = [][]string{
 	{"internal/binio", "charset", "subtitle", "internal/mediatest"},
 	{"internal/demux", "tagmap"},
 	{"ffprobe"},
-	{"artwork", "videocodec"},
+	{"artwork", "videocodec", "dynamichdr"},
 	{"id3"},
 	{"ape"},
 	{"mpegaudio", "xiph", "riff", "asf"},
