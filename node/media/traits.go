@@ -23,6 +23,7 @@ type Traits struct {
 	Mastering      Mastering  `json:"mastering,omitzero"`   // of HDR10
 	Light          LightLevel `json:"light,omitzero"`       // of HDR10
 	DolbyVision    bool       `json:"dolby_vision,omitempty"`
+	FullLayer      bool       `json:"full_layer,omitempty"` // Dolby Vision has an enhancement layer that changes the picture
 	HDR10Plus      bool       `json:"hdr10_plus,omitempty"`
 	ClosedCaptions bool       `json:"closed_captions,omitempty"` // CEA-608 inside the video packets
 

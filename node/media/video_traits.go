@@ -54,6 +54,9 @@ type VideoHeader struct {
 	Traits       // the projection, light levels and 3D layout are added if they are missing
 	SDR     bool // light levels are removed
 	Encoded bool // the Dolby Vision configuration is removed
+
+	Dolby     DolbyRecord // takes its place, unless it is zero
+	DolbyOnly bool        // the video has wrong colours without Dolby Vision, as in profile 5
 }
 
 // SetCrop records the pixels that the container hides at the top, bottom, left and right. It ignores a crop that

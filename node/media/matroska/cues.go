@@ -65,13 +65,13 @@ func (c *cuedFile) content(id uint64) []byte {
 }
 
 func (c *cuedFile) readCues() bool {
-	const idTime, idPositions, idTrack, idClusterAt = 0xb3, 0xb7, 0xf7, 0xf1
+	const idTime, idTrack = 0xb3, 0xf7
 	for point := range eachElement(c.content(idCues)) {
 		for e := range eachElement(point.body) {
-			if e.id != idPositions || binio.Uint(childOf(e.body, idTrack)) != c.track {
+			if e.id != idCuePositions || binio.Uint(childOf(e.body, idTrack)) != c.track {
 				continue
 			}
-			pts, at := binio.Uint(childOf(point.body, idTime)), binio.Uint(childOf(e.body, idClusterAt))
+			pts, at := binio.Uint(childOf(point.body, idTime)), binio.Uint(childOf(e.body, idCueCluster))
 			if pts >= media.MaxTicks/2 || at >= uint64(c.Size) {
 				return false
 			}

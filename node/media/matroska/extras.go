@@ -131,6 +131,10 @@ func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 		}
 	case id == idAdditionMapping && to-from <= media.MaxExtraBytes: // muxers differ in the name and the order of its parts
 		mapping := x.File.Read(from, int(to-from))
+		if dolby, ok := media.DolbyExtra(string(binio.Pack(uint32(numberOf(mapping, idAdditionType)))), childOf(mapping, idAdditionData)); ok {
+			x.Value(dolby.Name, dolby.Data)
+			return
+		}
 		x.Value(name, fmt.Sprintf("%d %d %x", numberOf(mapping, idAdditionValue), numberOf(mapping, idAdditionType), childOf(mapping, idAdditionData)))
 	case slices.Contains(textElements, id):
 		x.Text(name, from, to)

@@ -14,6 +14,9 @@ func correctVideo(h media.VideoHeader, track element) element {
 	if h.Encoded {
 		track = track.without(idBlockMapping)
 	}
+	if h.Dolby != (media.DolbyRecord{}) {
+		track = track.withChild(parent(idBlockMapping, element{idAdditionType, []byte(media.DolbyRecordName)}, element{idAdditionData, h.Dolby.Encode()}))
+	}
 	return track.with(idVideo, func(video element) element {
 		if kind, data := videocodec.ProjectionData(h.Traits); kind != 0 {
 			values := []element{{idProjectionType, []byte{kind}}, {idProjectionData, data}}

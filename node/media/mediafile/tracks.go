@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"malla/node/media"
+	"malla/node/media/dynamichdr"
 	"malla/node/media/internal/binio"
 	"malla/node/media/matroska"
 	"malla/node/media/mp4"
@@ -83,7 +84,7 @@ func MarkEmptyTracks(f io.ReaderAt, i *media.Info) (unsure bool) {
 }
 
 // AddPacketTraits adds the traits that only its first packets show to the main video: closed
-// captions, HDR10+ and the 3D layout. It reads nothing outside the file's [media.Outline].
+// captions, HDR10+, an enhancement layer and the 3D layout. It reads nothing outside the file's [media.Outline].
 //
 // ffprobe shows these messages only if it decodes them. They repeat and have long signatures, so a search
 // of the first packets finds them in any container.
@@ -107,6 +108,7 @@ func AddPacketTraits(f io.ReaderAt, info *media.Info) {
 	packets := r.ReadUpTo(first, 1<<20)
 	film.ClosedCaptions = captioned && subtitle.HasCaptions(packets)
 	film.HDR10Plus = pq && videocodec.HasHDR10Plus(packets)
+	film.FullLayer = film.DolbyVision && dynamichdr.FirstLayer(packets) == dynamichdr.FullLayer
 	if film.Stereo == "" {
 		film.Stereo = videocodec.FramePacking(packets, film.Codec)
 	}

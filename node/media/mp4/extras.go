@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"malla/node/media"
 	"malla/node/media/internal/binio"
 	"malla/node/media/internal/demux"
 	"malla/node/media/tagmap"
@@ -95,6 +96,8 @@ func (w extraWalker) enter(where string, a box) {
 			w.enter(name, b)
 		case slices.Contains(known, b.kind), idleBoxes[b.kind] != "" && string(content(w.File, b)) == idleBoxes[b.kind]:
 		case a.kind == sampleEntry && b.kind == "clap" && isWholeFrame(w.File, a, b):
+		case a.kind == sampleEntry:
+			w.entryPart(name, b)
 		case a.kind == "stbl" && b.kind == "stsd":
 			w.each(name, box{from: b.from + 8, to: b.to}, w.entry)
 		case a.kind == "meta" && b.kind == "ilst":
@@ -120,6 +123,15 @@ func (w extraWalker) entry(name string, b box) {
 		w.enter(path.Dir(name), box{sampleEntry, b.from + videoEntrySize, b.to})
 	case w.handler == "soun":
 		w.enter(path.Dir(name), box{sampleEntry, b.from + soundEntrySize(w.File, b), b.to})
+	}
+}
+
+// entryPart adds a box of a sample entry.
+func (w extraWalker) entryPart(name string, b box) {
+	if dolby, ok := media.DolbyExtra(b.kind, content(w.File, b)); ok {
+		w.Value(dolby.Name, dolby.Data)
+	} else {
+		w.Bytes(name, b.from, b.to)
 	}
 }
 

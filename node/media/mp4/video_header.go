@@ -32,7 +32,10 @@ func (e *movieEditor) correctVideo(h media.VideoHeader, trak box) {
 		stale = append(stale, "mdcv", "clli", "amve")
 	}
 	if h.Encoded {
-		stale = append(stale, "dvcC", "dvvC", "dvwC")
+		stale = append(stale, "dvcC", "dvvC", "dvwC", "hvcE")
+	}
+	if h.DolbyOnly && within.kind == "hvc1" {
+		e.overwrite(within.from-4, []byte("dvh1"))
 	}
 	if h.Stereo != "" && videocodec.FramePacking(e.file.ReadUpTo(e.moov.to, 1<<20), "h264") != "" {
 		h.Stereo = ""
@@ -43,6 +46,9 @@ func (e *movieEditor) correctVideo(h media.VideoHeader, trak box) {
 		if slices.Contains(stale, a.kind) {
 			e.overwrite(a.from-4, []byte("free"))
 		}
+	}
+	if h.Dolby != (media.DolbyRecord{}) {
+		missing = append(missing, encodeBox(media.DolbyRecordName, h.Dolby.Encode()))
 	}
 	e.insert(path, within.to, slices.Concat(missing...))
 }
