@@ -78,6 +78,9 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
 	}
 	if err == nil {
+		err = e.edit(a, &report).settleJoinedDolby(j.Parts)
+	}
+	if err == nil {
 		err = e.edit(a, &report).completeHeader(ctx)
 	}
 	if err == nil {

@@ -78,6 +78,9 @@ func (o outputEditor) completeHeader(ctx context.Context) (err error) {
 		into = nonVideoTarget(a).container
 	}
 	report.header = a.header()
+	if report.hasDolby && a.plan.Video.Source.DolbyVision {
+		report.header.Video.Encoded, report.header.Video.Dolby = true, a.plan.Video.DynamicHDR().Record()
+	}
 	if err := FixHeader(o.runner, report.header, a.Output, into, &report.Result); err != nil || a.sample {
 		return err
 	}

@@ -122,7 +122,32 @@ func (p *passes) fitSize(ctx context.Context, a attempt, begin float64) error {
 
 // encode writes the output. Its progress starts at the fraction begin.
 func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
+	defer os.Remove(a.firstFrameFile())
+	defer a.frameData().Discard(p.encoder.runner)
+	listing := a.wholeDataArgs()
+	err := p.produce(ctx, a, begin, listing)
+	if err == nil && listing != nil && a.hasOtherInputs() && a.frameData().IsEmpty() {
+		listing, err = nil, p.produce(ctx, a, begin, nil)
+	}
+
+	edit := p.encoder.edit(a, &p.report)
+	switch p.report.hasDolby = false; {
+	case err != nil:
+	case listing != nil:
+		err = edit.addWholeData()
+	case a.tracks.Copied().Film && a.plan.Video.DynamicHDR().StripsCopy():
+		err = edit.dropCopiedLayer()
+	}
+	if err != nil {
+		return err
+	}
+	return edit.completeHeader(ctx)
+}
+
+// produce is the run of [passes.encode]. extra has the arguments of further outputs.
+func (p *passes) produce(ctx context.Context, a attempt, begin float64, extra []string) error {
 	m := p.encoder.invocation(a, outputArgs(a))
+	m.Args = append(m.Args, extra...)
 	for _, joined := range a.joined {
 		m.Inputs = append(m.Inputs, joined.path)
 	}
@@ -133,9 +158,6 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 	})
 	if err == nil {
 		p.report.Bytes, err = ffmpeg.OutputSize(m, p.report.Result)
-	}
-	if err == nil {
-		err = p.encoder.edit(a, &p.report).completeHeader(ctx)
 	}
 	return err
 }

@@ -45,9 +45,12 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if a.chroma, err = e.chromaLocation(ctx, a, x, s); err != nil {
 		return Report{}, err
 	}
-	encode := e.encodePart
-	if a.plan.Video.PerScene && !a.Trial && a.validate() == nil && plan.HasSegment(x, s) {
+	encode, isValid := partEncoder(e.encodePart), a.validate() == nil && plan.HasSegment(x, s)
+	if a.plan.Video.PerScene && !a.Trial && isValid {
 		encode = e.encodeScenes
+	}
+	if a.plan.Video.DynamicHDR().KeepsPlus() && !a.Trial && isValid {
+		encode = e.withDynamicData(encode)
 	}
 	report, err := encode(ctx, a, x, s, progress)
 	if report.Notes = note.Add(report.Notes, before.Notes...); err == nil && !a.Trial && !a.Foreign {
@@ -68,6 +71,9 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	}
 	return report, err
 }
+
+// A partEncoder writes a segment.
+type partEncoder func(context.Context, attempt, media.Index, media.Segment, func(ffmpeg.Progress)) (Report, error)
 
 // encodePart encodes a range of frames in one run, and checks their times.
 func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (_ Report, err error) {

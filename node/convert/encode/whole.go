@@ -116,7 +116,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		}
 		report := work.report
 		report.Copied, report.copiedSounds = a.tracks.Copied(), a.plan.Audio.OptionalCopies(a.tracks)
-		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
+		report.Notes = note.Add(slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats), report.Notes...)
 		if err == nil {
 			err = e.edit(a, &report).fixFrameRate(false)
 		}

@@ -44,7 +44,7 @@ var properties = []property{
 		ofHDR(lost(func(v media.Stream) bool { return v.Mastering != media.Mastering{} }, note.MasteringMissing)),
 	},
 	{"video", "Light", ofHDR(lost(func(v media.Stream) bool { return v.Light != media.LightLevel{} }, note.LightLevelsMissing))},
-	{"video", "DolbyVision", ofHDR(lost(func(v media.Stream) bool { return v.DolbyVision }, note.DolbyVisionMissing))},
+	{"video", "DolbyVision FullLayer", dolbyNote},
 	{"video", "HDR10Plus", ofHDR(lost(func(v media.Stream) bool { return v.HDR10Plus }, note.HDR10PlusMissing))},
 	{"video", "ClosedCaptions", captionsNote},
 	{"audio", "Channels Layout", channelsNote},
@@ -110,6 +110,14 @@ func depthNote(p Plan, pair StreamPair) note.Note {
 		return note.Note{}
 	}
 	return note.DepthReduced.With(in, out)
+}
+
+// dolbyNote leaves an enhancement layer to [DynamicHDR.LayerNotes], and a tone mapped video to [colorNote].
+func dolbyNote(p Plan, pair StreamPair) note.Note {
+	if !pair.In.DolbyVision || pair.Out.DolbyVision || pair.In.Color.HDR() && !pair.Out.Color.HDR() {
+		return note.Note{}
+	}
+	return note.DolbyVisionMissing.With()
 }
 
 func captionsNote(p Plan, pair StreamPair) note.Note {

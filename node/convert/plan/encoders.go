@@ -32,7 +32,8 @@ func releaseNeeds(p Plan) (names []string) {
 	if needsExactPicture(p) {
 		names = append(names, ffmpeg.ExactPicture)
 	}
-	if p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual {
+	keepsDynamic := p.Video.DynamicHDR().IsExpected() || p.Options.DropDolbyLayer != ""
+	if p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual || keepsDynamic {
 		names = append(names, ffmpeg.Preserves)
 	}
 	return names

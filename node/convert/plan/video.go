@@ -115,7 +115,8 @@ func (v Video) KeepsHDR() bool { return v.Source.Color.HDR() && !v.ToneMaps() }
 // encoded returns the video with the pixel format, the size and the HDR data that a lossy encoder gives it.
 func (v Video) encoded() media.Stream {
 	out := v.Source
-	out.PixFmt, out.DolbyVision, out.HDR10Plus, out.Crop = v.PixFmt(), false, false, [4]int{}
+	out.PixFmt, out.Crop = v.PixFmt(), [4]int{}
+	out.DolbyVision, out.HDR10Plus = out.DolbyVision && v.DynamicHDR().KeepsDolby(), out.HDR10Plus && v.DynamicHDR().KeepsPlus()
 	out.Width, out.Height = v.Size()
 	out.Rotation, out.SampleAspect = 0, shownAspect(v.cropped())*float64(out.Height)/float64(out.Width)
 	return out
@@ -126,6 +127,7 @@ func (v Video) Header(action Action) (h media.VideoHeader) {
 	film, encoded := v.Source, action == Encode
 	h.Projection, h.Sphere, h.Stereo = film.Projection, film.Sphere, film.Stereo
 	h.Encoded, h.SDR = encoded && (film.Color.HDR() || film.DolbyVision), encoded && v.ToneMaps()
+	h.DolbyOnly = !encoded && film.Color.Dolby()
 	if !h.SDR {
 		h.Mastering, h.Light = film.Mastering, film.Light
 	}

@@ -53,7 +53,8 @@ func (c *comparison) compareCameraData(ctx context.Context) error {
 		pairs = append(pairs, &pair{name: fmt.Sprintf("data track %d", n+1), in: t, out: t})
 	}
 	// Newer FFmpeg turns this off by itself for the attached file, because that has a track without samples.
-	if err := c.compareContentsWith(ctx, *c.camera, pairs, "-advanced_editlist", "0"); err != nil {
+	plain := []string{"-advanced_editlist", "0"}
+	if err := c.compareContentsOf(ctx, reading{file: c.original, inputArgs: plain}, reading{file: *c.camera, inputArgs: plain}, pairs); err != nil {
 		return err
 	}
 	for _, p := range pairs {

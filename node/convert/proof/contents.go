@@ -33,7 +33,8 @@ func (p pair) codecArgs(n int) []string {
 	return []string{codec, "copy"}
 }
 
-// compareContents compares all tracks but the video bit for bit, and notes their times. Attachments are part of the headers.
+// compareContents compares all tracks but the video bit for bit, and notes their times. Attachments are part of the headers. The same
+// runs list the data that the frames of the video carry.
 func (c *comparison) compareContents(ctx context.Context) error {
 	var pairs []*pair
 	for i, p := range c.pairs {
@@ -41,18 +42,35 @@ func (c *comparison) compareContents(ctx context.Context) error {
 			pairs = append(pairs, &c.pairs[i])
 		}
 	}
-	return c.compareContentsWith(ctx, c.result, pairs)
+	in, out := c.frameData()
+	defer in.Discard(c.runner)
+	defer out.Discard(c.runner)
+	original, result := reading{file: c.original}, reading{file: c.result}
+	if in.Codec != "" {
+		original.outputs = in.Args()
+	}
+	if out.Codec != "" {
+		result.outputs = out.Args()
+	}
+	if err := c.compareContentsOf(ctx, original, result, pairs); err != nil {
+		return err
+	}
+	return c.compareDynamicData(in, out)
 }
 
-func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs []*pair, inputArgs ...string) error {
-	if len(pairs) == 0 {
-		return nil
-	}
-	in, err := c.contentsOf(ctx, c.original, inputArgs, pairs, func(p *pair) track { return p.in })
+// A reading is one run over a file.
+type reading struct {
+	file
+	inputArgs []string
+	outputs   []string // further ones
+}
+
+func (c *comparison) compareContentsOf(ctx context.Context, original, result reading, pairs []*pair) error {
+	in, err := c.contentsOf(ctx, original, pairs, func(p *pair) track { return p.in })
 	if err != nil {
 		return err
 	}
-	out, err := c.contentsOf(ctx, result, inputArgs, pairs, func(p *pair) track { return p.out })
+	out, err := c.contentsOf(ctx, result, pairs, func(p *pair) track { return p.out })
 	if err != nil {
 		return err
 	}
@@ -65,7 +83,10 @@ func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs
 	return nil
 }
 
-func (c *comparison) contentsOf(ctx context.Context, f file, inputArgs []string, pairs []*pair, side func(*pair) track) ([]content, error) {
+func (c *comparison) contentsOf(ctx context.Context, f reading, pairs []*pair, side func(*pair) track) ([]content, error) {
+	if len(pairs)+len(f.outputs) == 0 {
+		return nil, nil
+	}
 	hashFile, timeFile := c.scratch+".hashes", c.scratch+".times"
 	defer c.runner.Discard(hashFile)
 	defer c.runner.Discard(timeFile)
@@ -74,10 +95,13 @@ func (c *comparison) contentsOf(ctx context.Context, f file, inputArgs []string,
 		tracks = slices.Concat(tracks, []string{"-map", "0:" + strconv.Itoa(side(p).Index)}, p.codecArgs(i))
 	}
 	m := c.runner.NewInvocation(f.Params, nil)
-	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), inputArgs, []string{"-copyts", "-i", f.Source()},
-		tracks, []string{"-copyinkf", "-f", "streamhash", "file:" + hashFile},
-		tracks, []string{"-copyinkf", "-f", "framecrc", "file:" + timeFile})
-	if _, _, err := c.runner.Run(ctx, m, c.progress); err != nil {
+	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), f.inputArgs, []string{"-copyts", "-i", f.Source()})
+	if len(pairs) > 0 {
+		m.Args = slices.Concat(m.Args, tracks, []string{"-copyinkf", "-f", "streamhash", "file:" + hashFile},
+			tracks, []string{"-copyinkf", "-f", "framecrc", "file:" + timeFile})
+	}
+	m.Args = append(m.Args, f.outputs...)
+	if _, _, err := c.runner.Run(ctx, m, c.progress); err != nil || len(pairs) == 0 {
 		return nil, err
 	}
 	hashes, err := os.ReadFile(hashFile)

@@ -17,7 +17,8 @@ type frameLog struct {
 	tag     string // the name of one that a frame of the original has
 	partial []byte // line without its end
 
-	seeks bool // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
+	hidesDynamic bool // see [isHiddenBy]
+	seeks        bool // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
 }
 
 // frames describes the frames of one video.

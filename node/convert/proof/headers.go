@@ -127,8 +127,8 @@ func (c *comparison) isRemoved(t track) bool {
 	return slices.Contains(c.Removed, t.Index) && (t.kind() == "audio" || t.kind() == "subtitle")
 }
 
-// comparedInFrames lists the side data of a track that is applied to its frames, or only describes its encoding.
-var comparedInFrames = []any{"Display Matrix", "CPB properties", "Audio Service Type"}
+// comparedInFrames lists the side data of a track that is applied to its frames, only describes its encoding, or is among the extras.
+var comparedInFrames = []any{"Display Matrix", "CPB properties", "Audio Service Type", "DOVI configuration record"}
 
 func (p pair) compare() error {
 	in, out := p.in, p.out

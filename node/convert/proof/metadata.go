@@ -132,7 +132,7 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 		}
 	}
 	for _, x := range in {
-		if _, isGone := c.removed[x.Track]; isGone {
+		if _, isGone := c.removed[x.Track]; isGone || c.isObsolete(x) {
 			continue
 		}
 		isSame := func(other media.Extra) bool {

@@ -42,7 +42,7 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 // decodeBoth compares that many frames from the start, or all if that is 0.
 func (c *comparison) decodeBoth(ctx context.Context, video pair, frames int) error {
 	source, _ := c.original.Info.Video()
-	log, meter := &frameLog{}, meterFor(source)
+	log, meter := &frameLog{hidesDynamic: isHiddenBy(video.in.Codec, video.out.Codec)}, meterFor(source)
 	m := c.runner.NewInvocation(c.original.Params, nil)
 	m.Args, m.Stderr, m.Duration = c.pictureArgs(video, meter, frames), log, c.original.Info.Duration
 	if c.Visual {
@@ -168,7 +168,7 @@ func (l *frameLog) compare(measured int) error {
 }
 
 // ofEachFrame matches the side data that no container can give to frames.
-var ofEachFrame = regexp.MustCompile(`(?i)closed captions|dynamic|dolby vision|^of the camera`)
+var ofEachFrame = regexp.MustCompile(`(?i)closed captions|dynamic|hdr10\+|dolby vision|^of the camera`)
 
 // lostInFrames is the part of [frameLog.compare] on which the result's container has no effect. Both videos must have as many frames.
 func (l *frameLog) lostInFrames() error {
@@ -187,7 +187,8 @@ func (l *frameLog) lostInFrames() error {
 
 func (l *frameLog) lostSideData(counts func(name string) bool) error {
 	for _, name := range slices.Sorted(maps.Keys(l.in.sideData)) {
-		if !l.out.sideData[name] && counts(name) {
+		isHidden := l.hidesDynamic && dynamicSideData.MatchString(name)
+		if !l.out.sideData[name] && !isHidden && counts(name) {
 			return differs("the frames of the result lack the data %s", quoted(name))
 		}
 	}

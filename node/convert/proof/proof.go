@@ -32,6 +32,8 @@ type Claim struct {
 	Segments []Segment // from which that video was joined, in order; may be nil
 	Copied   bool      // that video was not encoded
 	Removed  []int     // stream indexes of the original's audio and subtitles that the user wants gone
+
+	DropsLayer bool // the user accepts that Dolby Vision loses a full enhancement layer
 }
 
 // A difference is the error with which a step ends the comparison.
@@ -60,6 +62,7 @@ type comparison struct {
 	scratch          string           // start of the paths of temporary files
 	progress         func(ffmpeg.Progress)
 	evidence         Evidence
+	lostLayer        bool // see [comparison.compareDynamicData]
 }
 
 // Compare compares p.Input with p.Output. It returns an error only if another attempt may succeed.
@@ -71,7 +74,7 @@ func Compare(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, claim Claim
 	c := &comparison{Claim: claim, runner: r, original: file{Params: p}, result: file{Params: p}, scratch: p.Output, progress: progress}
 	c.result.Input, c.result.More, c.result.Info = p.Output, nil, claim.Made
 	defer r.Discard(c.cameraPath())
-	for _, step := range []func(context.Context) error{c.compareHeaders, c.compareCameraData, c.compareExtras, c.compareContents, c.comparePictures} {
+	for _, step := range []func(context.Context) error{c.compareHeaders, c.compareCameraData, c.compareContents, c.compareExtras, c.comparePictures} {
 		err := step(ctx)
 		if found, ok := errors.AsType[difference](err); ok {
 			return Evidence{Difference: string(found)}, nil

@@ -68,6 +68,7 @@ func CompareSegment(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, at P
 
 	source, count := p.Info.Main(), len(own.times)
 	pairs, log := &segmentPairs{meter: meterFor(source), count: count}, &frameLog{seeks: true, in: frames{most: count}}
+	log.hidesDynamic = isHiddenBy(source.Codec, at.Codec)
 	plain := ffmpeg.PlainColorFilter(source)
 	graph := fmt.Sprintf("[0:%d]metadata@tags=print,%strim=start_pts=%d,trim=end_frame=%d,%s,%snull[in];[1:v:0]%s,%snull[out];%s[scored]",
 		source.Index, at.Retime, at.Start, count+Overlap, logged("original"), plain, logged("result"), plain,

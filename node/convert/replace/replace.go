@@ -60,7 +60,7 @@ const TrackOptions = "audio_languages, subtitle_languages, drop_tracks"
 
 // HarmlessOptions names those that [IsHarmless] accepts.
 const HarmlessOptions = "video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, " +
-	"keyframe_interval, encoder_params, preserve, copy and compression"
+	"keyframe_interval, encoder_params, preserve, drop_dolby_layer, copy and compression"
 
 // IsHarmless reports whether a request only chooses how to encode.
 func IsHarmless(r spec.Request) bool {
@@ -83,6 +83,7 @@ func IsHarmless(r spec.Request) bool {
 		Copy:             o.Copy,
 		Compression:      o.Compression,
 		Preserve:         o.Preserve,
+		DropDolbyLayer:   o.DropDolbyLayer,
 	}
 	if o.HDR == spec.HDRKeep {
 		harmless.HDR = o.HDR
@@ -170,6 +171,8 @@ func objectionToPlan(p plan.Plan) error {
 		return objection("malla cannot list all the metadata of %s files", p.Input.Container.Name())
 	case p.Video.Source.Codec == "dvvideo":
 		return objection("only DV stores the date and the time code of each frame")
+	case p.Video.Source.Color.Dolby():
+		return objection("its Dolby Vision has no ordinary base layer (profile 5), so malla cannot check its colours")
 	case slices.ContainsFunc(p.Tracks, plan.Track.IsTelemetry):
 		return objection("other programs need the data track of its camera where it is")
 	case loss != "":

@@ -73,3 +73,26 @@ func TestReplaceEncodesNoResultAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestReplaceKeepsWhatDolbyVisionNeeds(t *testing.T) {
+	hdr10 := media.Color{Transfer: "smpte2084"}
+	for _, row := range []struct {
+		color         media.Color
+		fullLayer     bool
+		options, want string
+	}{
+		{hdr10, false, "", ""},
+		{hdr10, true, "", "full enhancement layer is lost"},
+		{hdr10, true, `"drop_dolby_layer": true`, ""},
+		{hdr10.WithDolbyVision("5", "0"), false, "", "profile 5"},
+		{hdr10.WithDolbyVision("5", "0"), false, `"video_codec": "copy", "drop_tracks": "a2"`, "profile 5"},
+		{media.Color{}, false, "", "Dolby Vision data was left out"},
+	} {
+		info := filmWith("a:eng", "a:spa")
+		film := &info.Streams[0]
+		film.Codec, film.PixFmt, film.Color, film.DolbyVision, film.FullLayer = "hevc", "yuv420p10le", row.color, true, row.fullLayer
+		if _, err := Plan(requestFor(t, row.options), info); (err == nil) != (row.want == "") || err != nil && !strings.Contains(err.Error(), row.want) {
+			t.Errorf("%+v: got %v", row, err)
+		}
+	}
+}

@@ -58,8 +58,9 @@ type Options struct {
 	TargetXPSNR      float64 `json:"target_xpsnr,omitempty"`
 	PerScene         string  `json:"per_scene,omitempty"`
 
-	Preserve   string `json:"preserve,omitempty"`
-	DropTracks string `json:"drop_tracks,omitempty"`
+	Preserve       string `json:"preserve,omitempty"`
+	DropTracks     string `json:"drop_tracks,omitempty"`
+	DropDolbyLayer string `json:"drop_dolby_layer,omitempty"`
 }
 
 // An optionRow defines an option. Packages plan and encode implement its effect.
@@ -473,6 +474,16 @@ var optionTable = []optionRow{
 		unaffected: both,
 		conflicts:  []string{"audio", "subtitle"},
 		syntax:     dropList,
+		level:      11,
+	},
+	{
+		Option: Option{Name: "drop_dolby_layer", Type: "switch", Group: ExpertGroup, Default: off, Values: []string{off, On}, Example: On,
+			Label: "Drop Dolby layer", Hint: "Turns Dolby Vision profile 7 into 8.1 also in a copy, and accepts the loss of a full enhancement layer"},
+		choice:     func(o *Options) any { return &o.DropDolbyLayer },
+		setting:    func(r *Request) any { return &r.Video.DropDolbyLayer },
+		appliesTo:  everyVideo,
+		unaffected: both,
+		spelling:   switchWord,
 		level:      11,
 	},
 	{

@@ -73,6 +73,8 @@ type VideoSettings struct {
 	ScanType    string // of the input
 	Denoise     string // its strength; empty: off
 	HDR         string // whether to convert HDR to SDR
+
+	DropDolbyLayer bool
 }
 
 // AudioSettings say how to encode audio tracks.

@@ -237,6 +237,7 @@ func (p *prover) verdict(ctx context.Context, task encode.Task, report *encode.R
 		files := w.params(t, filepath.Base(task.Output), in...).Params
 		claim := proof.Claim{
 			Made: report.Output, Visual: p.rule.Visual, Segments: p.segments(), Copied: t.asked.Tracks.Copied().Film, Removed: t.asked.Tracks.Removed(),
+			DropsLayer: t.asked.Video.DropDolbyLayer,
 		}
 		_, err = w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 			found, err = w.cfg.FFmpeg.Prove(ctx, files, claim, func(now ffmpeg.Progress) {
