@@ -1,5 +1,5 @@
 # All nodes of a mesh use this image. To replace the base images: --build-arg BUILDER=… --build-arg RUNTIME=…
-ARG BUILDER=golang:1.26-bookworm
+ARG BUILDER=golang:1.27-bookworm
 ARG RUNTIME=debian:bookworm-slim
 
 FROM ${BUILDER} AS build

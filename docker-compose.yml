@@ -41,7 +41,7 @@ services:
     build:
       context: .
       args:
-        BUILDER: ${MALLA_BUILDER:-golang:1.26-bookworm}
+        BUILDER: ${MALLA_BUILDER:-golang:1.27-bookworm}
         RUNTIME: ${MALLA_RUNTIME:-debian:bookworm-slim}
         VERSION: ${MALLA_VERSION:-}
     pull_policy: missing

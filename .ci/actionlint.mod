@@ -1,7 +1,7 @@
 // The linter of the workflows. It has its own list of modules, so that it does not change the versions in malla.
 module malla/ci
 
-go 1.26
+go 1.27.0
 
 tool github.com/rhysd/actionlint/cmd/actionlint
 

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"testing"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"malla/httpapi/api"
 	"malla/node"

@@ -255,7 +255,7 @@ var onlyIn = map[string][]string{
 	"code.dny.dev/ssrf":                          {"node/webhooks"},
 	"github.com/Eyevinn/mp4ff/mp4":               {"node/stream"}, // for writing; node/media/mp4 reads
 	"github.com/coder/websocket":                 {"httpapi/jellyfin", "node/helper/wire"},
-	"github.com/cenkalti/backoff/v5":             {"blobs/retry"},
+	"github.com/cenkalti/backoff/v7":             {"blobs/retry"},
 	"github.com/tidwall/btree":                   {"cluster/memdb", "node/library/catalog"},
 	"github.com/caddyserver/certmagic":           {"node/certs"},
 	"github.com/alecthomas/kong":                 {"", "httpapi/cli", "node/cli"}, // main and the commands

@@ -1,5 +1,5 @@
 name: setup
-description: Installs Go, and restores what an earlier job compiled and generated.
+description: Installs Go and Node.js, and restores what an earlier job compiled and generated.
 inputs:
   part:
     description: The name of the job's cache. Each part compiles other packages, or with other flags.
@@ -11,6 +11,9 @@ runs:
       with:
         go-version-file: go.mod
         cache: false
+    - uses: actions/setup-node@v4
+      with:
+        node-version-file: .ci/package.json
     # A cache is saved only under a new key. One for each commit would soon exceed GitHub's limit.
     - id: date
       shell: bash

@@ -1,11 +1,10 @@
 // A music app as people have it: its library is subsonic-api, whose address is the first argument. It says a line when half is done,
 // and goes on when it reads one. At last it says what it saw.
-import { webcrypto } from 'node:crypto'; // Node.js 18 has no global one
 import { createInterface } from 'node:readline/promises';
 
 const [, , library, url, username, password] = process.argv;
 const { SubsonicAPI } = await import(library);
-const app = new SubsonicAPI({ url, auth: { username, password }, post: true, crypto: webcrypto });
+const app = new SubsonicAPI({ url, auth: { username, password }, post: true });
 /** What the app changes: its library leaves it to the app to look whether that was refused. */
 const done = async (answer) => {
   const { status, error } = await answer;
