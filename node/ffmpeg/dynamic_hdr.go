@@ -35,11 +35,14 @@ func (l FrameData) packets() string { return l.Path + ".all-packets" }
 func (l FrameData) sizes() string   { return l.Path + ".unit-sizes" }
 func (l FrameData) units() string   { return l.Path + ".units" }
 
+// earlyDecoding keeps the presentation times. FFmpeg would change those that lie before their decoding times, as in videos of phones.
+const earlyDecoding = "setts=pts=PTS:dts=DTS-2/TB"
+
 // Args returns the outputs. Each begins with the options in bounds.
 func (l FrameData) Args(bounds ...string) []string {
 	copied := slices.Concat(bounds, []string{"-map", "0:" + strconv.Itoa(l.Index), "-c", "copy", "-copyinkf"})
-	filter := []string{"-bsf:v", "filter_units=pass_types=" + l.Codec.UnitTypes()}
-	return slices.Concat(copied, []string{"-f", "framecrc", "file:" + l.packets()},
+	filter := []string{"-bsf:v", earlyDecoding + ",filter_units=pass_types=" + l.Codec.UnitTypes()}
+	return slices.Concat(copied, []string{"-bsf:v", earlyDecoding, "-f", "framecrc", "file:" + l.packets()},
 		copied, filter, []string{"-f", "framecrc", "file:" + l.sizes()},
 		copied, filter, []string{"-fs", strconv.Itoa(MaxDataBytes), "-f", "data", "file:" + l.units()})
 }
@@ -57,7 +60,7 @@ func (l FrameData) IsEmpty() bool {
 	return err == nil && st.Size() == 0
 }
 
-// Read calls each with the time and the data of every packet, in decoding order.
+// Read calls each with the time and the data of every packet that is shown, in decoding order.
 func (l FrameData) Read(each func(seconds float64, d dynamichdr.Data)) (dynamichdr.Findings, error) {
 	all, errAll := ReadFrameList(l.packets())
 	some, errSome := ReadFrameList(l.sizes())
@@ -84,7 +87,9 @@ func (l FrameData) Read(each func(seconds float64, d dynamichdr.Data)) (dynamich
 		} else if err != nil {
 			return reader.Findings, fmt.Errorf("read the data of the frames: %w", err)
 		}
-		each(p.Seconds, reader.FromStream(buffer[:size]))
+		if data := reader.FromStream(buffer[:size]); !p.Hidden {
+			each(p.Seconds, data)
+		}
 	}
 	if len(some) > 0 {
 		return reader.Findings, ErrNoFrameData
@@ -96,7 +101,11 @@ func (l FrameData) Read(each func(seconds float64, d dynamichdr.Data)) (dynamich
 type ListedFrame struct {
 	Seconds float64 // when it is shown; far below zero if that is unknown
 	Size    int
+	Hidden  bool // by an edit list
 }
+
+// discardFlag marks a packet that is decoded but not shown.
+const discardFlag = 0x4
 
 // ReadFrameList reads the rows for one stream. Its error may be [ErrNoFrameData].
 func ReadFrameList(path string) (all []ListedFrame, err error) {
@@ -118,7 +127,10 @@ func ReadFrameList(path string) (all []ListedFrame, err error) {
 		if err != nil || tick <= 0 || size < 0 || size > math.MaxInt32 || len(all) >= media.MaxFrames {
 			return ErrNoFrameData
 		}
-		all = append(all, ListedFrame{float64(pts) * tick, int(size)})
+		_, rest, _ := strings.Cut(row[0], ", F=")
+		text, _, _ := strings.Cut(rest, ",")
+		flags, _ := strconv.ParseUint(text, 0, 32) // a plain keyframe has none
+		all = append(all, ListedFrame{float64(pts) * tick, int(size), flags&discardFlag != 0})
 		return nil
 	}}, f)
 	return all, err

@@ -86,6 +86,32 @@ func TestDynamicHDRStaysWithItsFrame(t *testing.T) {
 	}
 }
 
+// Phones cut a clip with an edit list, and their last frames may seem to be shown before they are decoded.
+func TestDynamicHDROfAPhoneClipIsKept(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	film := ffmpegtest.DynamicFilm{HLG: true}
+	cut := ffmpegtest.Make(t, "cut.mp4", "-ss", "2.4", "-i", film.Make(t, "in.mp4"), "-c", "copy", "-strict", "unofficial")
+	for name, row := range map[string]struct {
+		in         string
+		from, to   int
+		difference string
+	}{
+		"hidden frames": {cut, 60, 75, "its edit list hides 10 frames, which the result lacks"},
+		"early frames":  {film.Make(t, "in.mp4", "-an", "-frames:v", "5", "-movflags", "+negative_cts_offsets"), 0, 5, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			task, r := requested(t, row.in, "mp4", "{"+keepingHEVC+"}"), ffmpegtest.Runner(t)
+			convertDynamic(t, task)
+			wantDynamic(t, task.Output, ffmpegtest.NumberedData("8.4", row.from, row.to))
+			claim := proof.Claim{Made: ffmpegtest.Probe(t, r, task.Output), Visual: true}
+			if got, err := New(r).Prove(t.Context(), task.Params, claim, nil); err != nil || got.Difference != row.difference {
+				t.Errorf("got %+v and %v from the proof, want %q", got, err, row.difference)
+			}
+		})
+	}
+}
+
 // This FFmpeg may not show the data of AV1, so the result is converted back.
 func TestDynamicHDRSurvivesAV1(t *testing.T) {
 	suite.Slow(t)
