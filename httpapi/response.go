@@ -49,6 +49,9 @@ func (w *response) sendHeader() {
 	if !w.reqBody.Drain() {
 		w.Header().Set("Connection", "close")
 	}
+	if w.reqBody.AwaitsContinue() {
+		w.Header().Set("Transfer-Encoding", "identity") // see [transfer.Body.Linger]
+	}
 	w.ResponseWriter.WriteHeader(w.status)
 }
 

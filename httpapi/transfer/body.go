@@ -197,7 +197,7 @@ func (b *Body) Drain() bool {
 	if b == nil {
 		return true
 	}
-	if b.awaitsContinue() {
+	if b.AwaitsContinue() {
 		return false
 	}
 	left, err := b.startDrain(drainTimeout)
@@ -222,14 +222,37 @@ func (b *Body) Linger(ctx context.Context, flush func() error) {
 	}
 	hurry := func() { b.conn.SetReadDeadline(time.Unix(1, 0)) }
 	defer hurry() // otherwise net/http keeps reading
-	if err == nil && flush() == nil {
-		defer context.AfterFunc(ctx, hurry)()
-		io.CopyN(io.Discard, b.src, lingerBytes)
+	if err != nil || flush() != nil {
+		return
+	}
+	defer context.AfterFunc(ctx, hurry)()
+	if _, err := io.CopyN(io.Discard, b.src, lingerBytes); errors.Is(err, http.ErrBodyReadAfterClose) && b.AwaitsContinue() {
+		b.lingerOnConnection(ctx)
 	}
 }
 
-// awaitsContinue reports whether the client is still waiting for 100 Continue.
-func (b *Body) awaitsContinue() bool {
+// lingerOnConnection reads a body that was sent without waiting for 100 Continue, which net/http withholds after the response.
+// It takes over the connection, so the response must not be chunked.
+func (b *Body) lingerOnConnection(ctx context.Context) {
+	conn, buffered, err := b.conn.Hijack()
+	if err != nil {
+		return
+	}
+	defer conn.Close()
+	left, _ := b.startDrain(LingerTime)
+	if left < 0 {
+		left = lingerBytes
+	}
+	if ctx.Err() == nil {
+		io.CopyN(io.Discard, buffered, min(left, lingerBytes))
+	}
+}
+
+// AwaitsContinue reports whether the client is still waiting for 100 Continue.
+func (b *Body) AwaitsContinue() bool {
+	if b == nil {
+		return false
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.expects && !b.read
