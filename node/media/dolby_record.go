@@ -12,14 +12,24 @@ func (s Stream) DolbyRecord() DolbyRecord {
 	if s.Codec == "av1" {
 		r.Profile = 10
 	}
-	if s.VideoRange() == "HLG" {
+	switch {
+	case s.Color.Dolby() && s.Codec == "hevc":
+		r.Profile, r.Base = 5, 0
+	case s.Color.Dolby():
+		r.Base = 0
+	case s.VideoRange() == "HLG":
 		r.Base = 4
 	}
 	return r
 }
 
-// DolbyRecordName is the type of the box or the mapping that has a record of profile 8 to 10.
-const DolbyRecordName = "dvvC"
+// Name returns the type of the box or the mapping that has the record.
+func (r DolbyRecord) Name() string {
+	if r.Profile < 8 {
+		return "dvcC"
+	}
+	return "dvvC"
+}
 
 // Encode returns the stored form (Dolby Vision Streams Within the ISO Base Media File Format, section 2.2).
 func (r DolbyRecord) Encode() []byte {
@@ -41,7 +51,7 @@ func DolbyExtra(kind string, content []byte) (_ Extra, ok bool) {
 	switch {
 	case kind == "hvcE":
 		return Extra{Name: DolbyLayerExtra, Data: string(content)}, true
-	case kind != "dvcC" && kind != DolbyRecordName || len(content) < 5:
+	case kind != "dvcC" && kind != "dvvC" || len(content) < 5:
 		return Extra{}, false
 	}
 

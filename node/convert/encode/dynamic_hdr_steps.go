@@ -142,15 +142,31 @@ func (o outputEditor) addWholeData() error {
 	return o.addDynamicData(d, o.attempt.plan.Format.Container)
 }
 
-// dropCopiedLayer turns a copied video of profile 7 into 8.1.
-func (o outputEditor) dropCopiedLayer() (err error) {
+// settleCopiedDolby gives a copied video the record that FFmpeg omits in QuickTime, and turns profile 7 into 8.1 on request.
+func (o outputEditor) settleCopiedDolby() (err error) {
 	defer o.runner.FailOnPanic(&err)
-	a, into := o.attempt, o.attempt.plan.Format.Container
-	r := &dynamichdr.Reader{Codec: dynamichdr.HEVC}
-	if _, err := firstFrameData(a.Output, into, r); err != nil || r.Layer == dynamichdr.NoLayer {
-		return err
+	a, film := o.attempt, o.attempt.plan.Video.Source
+	strips, unmarked := a.plan.Video.DynamicHDR().StripsCopy(), a.plan.Format.Muxer == "mov" && film.DolbyVision && film.Color.HDR()
+	if !strips && !unmarked || dynamichdr.Codec(film.Codec) != dynamichdr.HEVC {
+		return nil
 	}
-	err = o.rewriteVideo(into, func(packet []byte, _ float64) ([]byte, error) {
+	r := &dynamichdr.Reader{Codec: dynamichdr.HEVC}
+	first, err := firstFrameData(a.Output, a.plan.Format.Container, r)
+	switch {
+	case err != nil:
+		return err
+	case r.Layer == dynamichdr.NoLayer:
+		o.report.hasDolby = unmarked && (first.Dolby != nil || film.Color.Dolby())
+	case strips:
+		return o.dropCopiedLayer(r)
+	}
+	return nil
+}
+
+// dropCopiedLayer removes the enhancement layer from all frames.
+func (o outputEditor) dropCopiedLayer(r *dynamichdr.Reader) error {
+	a := o.attempt
+	err := o.rewriteVideo(a.plan.Format.Container, func(packet []byte, _ float64) ([]byte, error) {
 		changed, err := r.Codec.WithDolby(packet, r.FromSample(packet).Dolby)
 		if err != nil { // it is damaged in the input too
 			return packet, nil

@@ -230,12 +230,25 @@ func TestDynamicHDROfProfile5IsMarkedInACopy(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	in := ffmpegtest.DynamicFilm{Seconds: 1, Record: media.DolbyRecord{Profile: 5, Level: 1}}.Make(t, "in.mkv")
-	task := requested(t, in, "mp4", `{"video_codec":"copy"}`)
-	convertDynamic(t, task)
-	if data := mediatest.Read(t, task.Output); !bytes.Contains(data, []byte("dvh1")) || bytes.Contains(data, []byte("hvc1")) {
-		t.Error("the copy is not marked dvh1")
+	for _, format := range []string{"mp4", "mov"} {
+		task := requested(t, in, format, `{"video_codec":"copy"}`)
+		convertDynamic(t, task)
+		data := mediatest.Read(t, task.Output)
+		if !bytes.Contains(data, []byte("dvh1")) || !bytes.Contains(data, []byte("dvcC")) || bytes.Contains(data, []byte("hvc1")) {
+			t.Errorf("the copy in %s is not marked dvh1", format)
+		}
+		wantDynamic(t, task.Output, ffmpegtest.NumberedData("5.0", 0, 25))
 	}
-	wantDynamic(t, task.Output, ffmpegtest.NumberedData("5.0", 0, 25))
+}
+
+func TestDynamicHDRKeepsItsRecordInACopyToQuickTime(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	task := requested(t, ffmpegtest.DynamicFilm{Seconds: 1, HLG: true}.Make(t, "in.mp4"), "mov", `{"video_codec":"copy"}`)
+	if notes := convertDynamic(t, task); notes != "" {
+		t.Errorf("got the notes %s", notes)
+	}
+	wantDynamic(t, task.Output, ffmpegtest.NumberedData("8.4", 0, 25))
 }
 
 func TestDynamicHDRIsProvedInSegments(t *testing.T) {

@@ -135,8 +135,8 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 	case err != nil:
 	case listing != nil:
 		err = edit.addWholeData()
-	case a.tracks.Copied().Film && a.plan.Video.DynamicHDR().StripsCopy():
-		err = edit.dropCopiedLayer()
+	case a.tracks.Copied().Film:
+		err = edit.settleCopiedDolby()
 	}
 	if err != nil {
 		return err

@@ -34,7 +34,7 @@ type Report struct {
 	Scenes     []plan.Scene  // of a segment with a CRF for each
 
 	KeyBytes     int64               // size of the first frame, if the SSIM was measured
-	hasDolby     bool                // malla has given each frame an RPU
+	hasDolby     bool                // each frame has an RPU, and malla must write the record
 	copiedSounds []int               // stream indexes
 	header       media.Header        // that the output was given
 	made         ffmpeg.StreamTiming // of a segment

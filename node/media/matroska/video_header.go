@@ -15,7 +15,7 @@ func correctVideo(h media.VideoHeader, track element) element {
 		track = track.without(idBlockMapping)
 	}
 	if h.Dolby != (media.DolbyRecord{}) {
-		track = track.withChild(parent(idBlockMapping, element{idAdditionType, []byte(media.DolbyRecordName)}, element{idAdditionData, h.Dolby.Encode()}))
+		track = track.withChild(parent(idBlockMapping, element{idAdditionType, []byte(h.Dolby.Name())}, element{idAdditionData, h.Dolby.Encode()}))
 	}
 	return track.with(idVideo, func(video element) element {
 		if kind, data := videocodec.ProjectionData(h.Traits); kind != 0 {

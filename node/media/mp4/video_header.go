@@ -48,7 +48,7 @@ func (e *movieEditor) correctVideo(h media.VideoHeader, trak box) {
 		}
 	}
 	if h.Dolby != (media.DolbyRecord{}) {
-		missing = append(missing, encodeBox(media.DolbyRecordName, h.Dolby.Encode()))
+		missing = append(missing, encodeBox(h.Dolby.Name(), h.Dolby.Encode()))
 	}
 	e.insert(path, within.to, slices.Concat(missing...))
 }
