@@ -1,6 +1,7 @@
 package jellyfin
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -96,7 +97,8 @@ func TestDiscovery(t *testing.T) {
 		fmt.Fprint(app, message)
 	}
 	var answer struct{ Address, ID, Name string }
-	if err := json.NewDecoder(app).Decode(&answer); err != nil || answer.Address != "http://127.0.0.1:2/jellyfin" || answer.ID != serverID("mesh") || answer.Name == "" {
+	err = json.NewDecoder(bufio.NewReader(app)).Decode(&answer) // a short read would discard the rest of the datagram
+	if err != nil || answer.Address != "http://127.0.0.1:2/jellyfin" || answer.ID != serverID("mesh") || answer.Name == "" {
 		t.Errorf("the answer is %+v, %v", answer, err)
 	}
 }

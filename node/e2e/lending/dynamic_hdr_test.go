@@ -18,7 +18,7 @@ import (
 func TestLendingKeepsDynamicHDRWhenALaptopDies(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	film := mediatest.Read(t, ffmpegtest.DynamicFilm{Seconds: 16}.Make(t, "film.mkv"))
+	film := mediatest.Read(t, ffmpegtest.DynamicFilm{Seconds: 20}.Make(t, "film.mkv"))
 	tools := ffmpegtest.FastSegments(t, "ultrafast", "")
 	simnet.Run(t, func(t *testing.T) {
 		hold := e2e.NewTaskHold("segment")
@@ -40,7 +40,7 @@ func TestLendingKeepsDynamicHDRWhenALaptopDies(t *testing.T) {
 			t.Fatalf("got %+v, want it completed with a segment of the other laptop", job)
 		}
 		got := ffmpegtest.ShownData(t, nodetest.File(t, job.OutputFile, e2e.Content(t, admin, job.OutputFile)))
-		if want := ffmpegtest.NumberedData("8.1", 0, 400); !reflect.DeepEqual(got, want) {
+		if want := ffmpegtest.NumberedData("8.1", 0, 500); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 	})
