@@ -2,11 +2,13 @@ package encode
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/node/convert/proof"
 	"malla/node/convert/visual"
@@ -288,4 +290,27 @@ func TestDynamicHDRThatDiffersInOneFrameFailsTheProof(t *testing.T) {
 			t.Errorf("got %+v and %v, want %q", got, err, want)
 		}
 	}
+}
+
+// BenchmarkDynamicHDR reports the time that keeping the data takes, as a share of that of encoding a segment on one thread.
+func BenchmarkDynamicHDR(b *testing.B) {
+	r, in := ffmpegtest.Runner(b), ffmpegtest.DynamicFilm{Seconds: 10, Size: "1920x1080"}.Make(b, "in.mkv")
+	task := requested(b, in, "mkv", `{"video_codec":"hevc","hdr":"keep","copy":"never"}`)
+	task.Threads = 1
+	e, x := New(r), ffmpegtest.Index(b, r, in, task.Info)
+	a, err := e.begin(task)
+	if err != nil {
+		b.Fatal(err)
+	}
+	var encoding time.Duration
+	encode := e.withDynamicData(func(ctx context.Context, a attempt, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (Report, error) {
+		defer func(began time.Time) { encoding += time.Since(began) }(time.Now())
+		return e.encodePart(ctx, a, x, s, progress)
+	})
+	for b.Loop() {
+		if report, err := encode(b.Context(), a, x, media.Segment{To: 250}, nil); err != nil || !report.hasDolby {
+			b.Fatalf("got %+v and %v, want Dolby Vision", report, err)
+		}
+	}
+	b.ReportMetric(100*(b.Elapsed()-encoding).Seconds()/encoding.Seconds(), "%-of-encode")
 }

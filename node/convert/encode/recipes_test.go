@@ -49,7 +49,7 @@ func entriesOf(t *testing.T, path, streams, entries string) string {
 }
 
 // requested returns the task for options as a user sends them.
-func requested(t *testing.T, in, format, options string) Task {
+func requested(t testing.TB, in, format, options string) Task {
 	t.Helper()
 	r := ffmpegtest.Runner(t)
 	request, err := spec.NewRequest(format, json.RawMessage(options))
