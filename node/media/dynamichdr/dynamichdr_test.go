@@ -24,13 +24,14 @@ func TestReaderGivesEachFrameACompleteRPU(t *testing.T) {
 		want   sample
 		found  dynamichdr.Findings
 	}{
-		"its own":         {sample{Number: 2}.Unit(), sample{Number: 2}, dynamichdr.Findings{}},
-		"none":            {nil, sample{Number: 1, Bent: true}, dynamichdr.Findings{}},
-		"compressed":      {sample{Compressed: true, Bars: bars}.Unit(), sample{Number: 1, Bent: true, Bars: bars}, dynamichdr.Findings{}},
-		"a minimal layer": {sample{Number: 2, Bent: true, Layer: "minimal"}.Unit(), sample{Number: 2, Bent: true}, dynamichdr.Findings{Layer: dynamichdr.MinimalLayer}},
-		"a full layer":    {sample{Number: 2, Bent: true, Layer: "full"}.Unit(), sample{Number: 2}, dynamichdr.Findings{Layer: dynamichdr.FullLayer}},
-		"damaged":         {damaged, sample{Number: 1, Bent: true}, dynamichdr.Findings{Damaged: true}},
-		"unknown":         {mediatest.RPUUnit(unknown), sample{Number: 1, Bent: true}, dynamichdr.Findings{Unknown: true}},
+		"its own":    {sample{Number: 2}.Unit(), sample{Number: 2}, dynamichdr.Findings{}},
+		"none":       {nil, sample{Number: 1, Bent: true}, dynamichdr.Findings{}},
+		"compressed": {sample{Compressed: true, Bars: bars}.Unit(), sample{Number: 1, Bent: true, Bars: bars}, dynamichdr.Findings{}},
+		"a minimal layer": {sample{Number: 2, Bent: true, Layer: "minimal"}.Unit(), sample{Number: 2, Bent: true},
+			dynamichdr.Findings{Layer: dynamichdr.MinimalLayer}},
+		"a full layer": {sample{Number: 2, Bent: true, Layer: "full"}.Unit(), sample{Number: 2}, dynamichdr.Findings{Layer: dynamichdr.FullLayer}},
+		"damaged":      {damaged, sample{Number: 1, Bent: true}, dynamichdr.Findings{Damaged: true}},
+		"unknown":      {mediatest.RPUUnit(unknown), sample{Number: 1, Bent: true}, dynamichdr.Findings{Unknown: true}},
 	} {
 		r := dynamichdr.Reader{Codec: dynamichdr.HEVC}
 		r.FromSample(sample{Number: 1, Bent: true}.Unit())
@@ -93,7 +94,8 @@ func TestMetadataOfAV1PrecedesTheShownFrame(t *testing.T) {
 
 func TestFirstLayerIsFoundAmongOtherBytes(t *testing.T) {
 	rpuStart := sample{}.Unit()[4:7]
-	if got := dynamichdr.FirstLayer(slices.Concat(rpuStart, []byte("cluster"), rpuStart, slice, sample{Layer: "full"}.Unit(), []byte("audio"))); got != dynamichdr.FullLayer {
+	start := slices.Concat(rpuStart, []byte("cluster"), rpuStart, slice, sample{Layer: "full"}.Unit(), []byte("audio"))
+	if got := dynamichdr.FirstLayer(start); got != dynamichdr.FullLayer {
 		t.Errorf("got %v, want the full one", got)
 	}
 }
