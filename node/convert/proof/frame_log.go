@@ -16,6 +16,7 @@ type frameLog struct {
 	late    bool   // the original has a track that its start does not show
 	tag     string // the name of one that a frame of the original has
 	partial []byte // line without its end
+	cut     string // the start of a line of showinfo that a [skippedUnit] has interrupted
 
 	hidesDynamic bool // see [isHiddenBy]
 	seeks        bool // the original is decoded from a keyframe, and only errors before its first logged frame can come from that
@@ -34,7 +35,8 @@ type frames struct {
 }
 
 const (
-	leadIn      = 16 // frames
+	leadIn      = 16   // frames
+	longestLine = 4096 // bytes that are kept of one
 	progressive = 'P'
 	changing    = "changing" // the value of a trait that is not the same in all frames
 
@@ -52,6 +54,10 @@ var (
 	errorLine  = regexp.MustCompile(`^(\[[^\]]+\] )*\[(error|fatal)\] `)
 	tagLine    = regexp.MustCompile(`^\[(?:metadata@)?tags @ \w+\] \[info\] ([^=]{1,80})=`)
 	lateLine   = regexp.MustCompile(`New \w+ stream .*at pos:`)
+	// skippedUnit matches what HEVC's decoder logs for each unit of an enhancement layer. It may do so while showinfo, which writes
+	// a line in pieces, is in the middle of one. The rest of that line then has a prefix of its own.
+	skippedUnit = regexp.MustCompile(`Skipping NAL unit \d+\r?\n$`)
+	infoPrefix  = regexp.MustCompile(`^\[(?:showinfo@)?(?:original|result) @ \w+\] \[\w+\] `)
 	// leadInLine matches the errors for frames that refer to others before the start of a recording, which no player can show.
 	leadInLine = regexp.MustCompile(`Invalid frame dimensions|mmco: unref|non-existing [PS]PS|PPS id out of range|decode_slice_header|no frame!|` +
 		`co located POCs|[Rr]eference picture|Could not find ref|Error while decoding stream|Error submitting packet`)
@@ -64,15 +70,31 @@ var (
 
 // Write implements [io.Writer].
 func (l *frameLog) Write(p []byte) (int, error) {
-	const longest = 4096 // bytes that are kept of a line
 	for line := range bytes.Lines(p) {
-		l.partial = append(l.partial, line[:min(len(line), longest-len(l.partial))]...)
+		l.partial = append(l.partial, line[:min(len(line), longestLine-len(l.partial))]...)
 		if line[len(line)-1] == '\n' {
-			l.read(string(l.partial))
+			l.read(l.mend(string(l.partial)))
 			l.partial = l.partial[:0]
 		}
 	}
 	return len(p), nil
+}
+
+// mend joins the pieces of an interrupted line. It returns nothing until it has the last.
+func (l *frameLog) mend(line string) string {
+	prefix := infoPrefix.FindString(line)
+	if prefix == "" {
+		return line
+	}
+	if l.cut != "" {
+		line, l.cut = l.cut+line[len(prefix):], ""
+	}
+	if strings.Contains(line, "Skipping NAL") && len(line) < longestLine {
+		if at := skippedUnit.FindStringIndex(line); at != nil {
+			line, l.cut = "", line[:at[0]]
+		}
+	}
+	return line
 }
 
 func (l *frameLog) read(line string) {

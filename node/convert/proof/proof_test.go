@@ -71,6 +71,23 @@ func TestProofReadsTheLogForWhatFramesDoNotShow(t *testing.T) {
 	}
 }
 
+func TestProofReadsLinesThatADecoderInterrupts(t *testing.T) {
+	const info, skipped = "[showinfo@original @ 0x1] [info] ", "Skipping NAL unit 63\n"
+	lines := [][]string{
+		{"n: 0 pts: 0 pts_time:0 fmt:yuv420p sar:1/1 s:2x2 i:P iskey:1 ", "\n"},
+		{"  side data - ", "Dolby Vision Metadata:", "\n"},
+		{"color_range:tv color_space:bt2020nc", " color_primaries:bt2020 color_trc:smpte2084", "\n"},
+	}
+	var plain, interrupted frameLog
+	for _, pieces := range lines {
+		fmt.Fprint(&plain, info+strings.Join(pieces, ""))
+		fmt.Fprint(&interrupted, info+strings.Join(pieces, skipped+"[hevc @ 0x2] [info] "+skipped+info))
+	}
+	if !reflect.DeepEqual(interrupted.in, plain.in) || !plain.in.sideData["Dolby Vision Metadata"] {
+		t.Errorf("got %+v, want %+v", interrupted.in, plain.in)
+	}
+}
+
 func FuzzFrameLog(f *testing.F) {
 	const frame = " @ 0x1] [info] n: 0 pts: 0 pts_time:0 fmt:yuv420p sar:1/1 s:2x2 i:P iskey:1\n"
 	f.Add("[showinfo@original"+frame+"[showinfo@result"+frame+"[Parsed_metadata_2 @ 0x1] [info] lavfi.ssim.All=0.5\n", uint(40))

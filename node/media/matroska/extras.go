@@ -25,6 +25,7 @@ const (
 	idInterlaced     = 0x9a
 	idFieldOrder     = 0x9d
 
+	idMaxAddition     = 0x55ee
 	idAdditionMapping = 0x41e4
 	idAdditionValue   = 0x41f0
 	idAdditionType    = 0x41e7
@@ -41,7 +42,7 @@ var masters = map[uint64]struct {
 	idInfo:    {"Info", []uint64{idScale, 0x4489, 0x4461, 0x73a4, 0x4d80, 0x5741}}, // duration, date, UID and programs
 	idTracks:  {"Tracks", []uint64{idTrackEntry}},
 	idTrackEntry: {"TrackEntry", []uint64{
-		idNumber, idType, idVideo, idTrackUID, idLanguage, idFullLanguage, 0xe1, // audio format
+		idNumber, idType, idVideo, idTrackUID, idLanguage, idFullLanguage, idMaxAddition, 0xe1, // audio format
 		0x88, 0x55aa, 0x55ab, 0x55ac, 0x55ad, 0x55ae, 0x55af, // flags that are dispositions
 		0x86, 0x63a2, 0x258688, 0xaa, 0x56aa, 0x56bb, // the codec
 		0x9c, 0x6de7, 0x6df8, 0x23e383, 0x234e7a, 0x23314f, 0x6d80, // lacing, caches, durations and compression
@@ -98,6 +99,7 @@ func addExtrasIn(x *demux.Extras, parent uint64, at, end int64) {
 		case id == idTrackEntry:
 			x.InTrack(removableKinds[numberOf(x.File.Read(from, int(min(at-from, maxTracks))), idType)], func() {
 				addExactLanguage(x, from, at)
+				addMaxAddition(x, x.File.Read(from, int(min(at-from, maxTracks))))
 				addExtrasIn(x, id, from, at)
 			})
 		case isMaster:
@@ -122,6 +124,22 @@ func addExactLanguage(x *demux.Extras, from, to int64) {
 	}
 }
 
+// addMaxAddition adds that the blocks of a track may have additions. mkvmerge also says so for Dolby Vision, which needs none.
+func addMaxAddition(x *demux.Extras, entry []byte) {
+	mappings := childrenOf(entry, idAdditionMapping)
+	hasOthers := slices.ContainsFunc(mappings, func(e element) bool {
+		_, isDolby := dolbyMapping(e.body)
+		return !isDolby
+	})
+	if most := numberOf(entry, idMaxAddition); most != 0 && (len(mappings) == 0 || hasOthers) {
+		x.Value(fmt.Sprintf("TrackEntry/%X", idMaxAddition), fmt.Sprint(most))
+	}
+}
+
+func dolbyMapping(mapping []byte) (_ media.Extra, ok bool) {
+	return media.DolbyExtra(string(binio.Pack(uint32(numberOf(mapping, idAdditionType)))), childOf(mapping, idAdditionData))
+}
+
 func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 	name, start := fmt.Sprintf("%s/%X", parent, id), x.File.Read(from, int(min(to-from, 8)))
 	switch {
@@ -131,7 +149,7 @@ func addExtra(x *demux.Extras, parent string, id uint64, from, to int64) {
 		}
 	case id == idAdditionMapping && to-from <= media.MaxExtraBytes: // muxers differ in the name and the order of its parts
 		mapping := x.File.Read(from, int(to-from))
-		if dolby, ok := media.DolbyExtra(string(binio.Pack(uint32(numberOf(mapping, idAdditionType)))), childOf(mapping, idAdditionData)); ok {
+		if dolby, ok := dolbyMapping(mapping); ok {
 			x.Value(dolby.Name, dolby.Data)
 			return
 		}
