@@ -26,10 +26,10 @@ import (
 // callKey is the context key for the call in requests passed to tusd.
 type callKey struct{}
 
-func callOf(ctx context.Context) *call {
-	c, _ := ctx.Value(callKey{}).(*call)
-	return c
-}
+// A callHolder lets go of its call when that ends. tusd keeps a context for ten more seconds, and so would keep the call's view.
+type callHolder struct{ call *call }
+
+func callOf(ctx context.Context) *call { return ctx.Value(callKey{}).(*callHolder).call }
 
 // newTus returns the handler for resumable uploads (tus 1.0.0). tusd implements the protocol,
 // package upload stores the data, and finished uploads are imported.
@@ -87,7 +87,9 @@ func (c *call) resumable() error {
 			return err
 		}
 	}
-	r := c.R().WithContext(context.WithValue(c.storeContext(), callKey{}, c))
+	holder := &callHolder{c}
+	defer func() { holder.call = nil }()
+	r := c.R().WithContext(context.WithValue(c.storeContext(), callKey{}, holder))
 	if err := c.reserveDeferred(r, id, size); err != nil {
 		return err
 	}
