@@ -67,9 +67,23 @@ func (c *cutter) cut(read func()) bits {
 // next returns the following n bits.
 func (c *cutter) next(n int) bits { return c.cut(func() { c.At += n }) }
 
+// golomb reads an Exp-Golomb code. [binio.Bits.Golomb] returns zero for one that is cut off or too long.
+func (c *cutter) golomb() int {
+	from := c.At
+	value := c.Golomb()
+	c.need(value != 0 || from < len(c.all) && c.all[from] == 1)
+	return value
+}
+
+func (c *cutter) skipGolombs(n int) {
+	for range n {
+		c.golomb()
+	}
+}
+
 // upTo reads an Exp-Golomb code with a limit.
 func (c *cutter) upTo(most int) int {
-	value := c.Golomb()
+	value := c.golomb()
 	c.need(value <= most)
 	return min(value, most)
 }

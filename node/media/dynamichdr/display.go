@@ -30,13 +30,13 @@ const (
 var staticLevels = []int{6, 10, 32, 254, 255}
 
 func readDisplay(c *cutter, compressed bool) *display {
-	const shortestList = 16 // bits; less is padding
-	d := &display{start: c.cut(func() { c.SkipGolombs(3) })}
+	const shortestList = 16 // bits; less is padding, as are zeros
+	d := &display{start: c.cut(func() { c.skipGolombs(3) })}
 	if !compressed {
 		d.colours = c.next(coloursEnd)
 	}
 	d.lists = append(d.lists, readBlocks(c))
-	if c.left() >= shortestList {
+	if c.left() >= shortestList && slices.Contains(c.all[c.At:], 1) {
 		d.lists = append(d.lists, readBlocks(c))
 	}
 	return d

@@ -162,7 +162,7 @@ func (r *Reader) complete(u *rpu) bool {
 		u.display.inherit(r.display)
 	}
 	u.compressed = false
-	return u.mapping != nil
+	return u.mapping != nil && u.mapping.format == u.format
 }
 
 // FirstLayer returns the layer that the first RPU in the start of an MP4 or Matroska file refers to.

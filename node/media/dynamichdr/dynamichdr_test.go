@@ -105,6 +105,8 @@ func FuzzRPU(f *testing.F) {
 	for _, s := range []sample{{}, {Layer: "full", Bent: true}, {Layer: "minimal"}, {Compressed: true}} {
 		f.Add(s.Content())
 	}
+	f.Add([]byte("\b00A2X0"))  // it ends before its display
+	f.Add([]byte("\b00A2Y2x")) // it refers to a mapping with other numbers of bits
 	f.Fuzz(func(t *testing.T, content []byte) {
 		r := dynamichdr.Reader{Codec: dynamichdr.HEVC}
 		r.FromSample(sample{}.Unit())

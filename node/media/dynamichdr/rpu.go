@@ -37,6 +37,7 @@ type format struct {
 
 // A mapping turns the pixels of the base layer into those of the master.
 type mapping struct {
+	format format
 	start  bits // its ID and colour space
 	pivots bits
 	tiles  bits
@@ -104,7 +105,7 @@ func readFormat(c *cutter) (f format) {
 	}
 	c.Take(2 + 1) // normalisation and range
 	f.baseDepth = 8 + c.upTo(8)
-	f.layerDepth = 8 + c.Golomb()&0xff // higher bits mean something else
+	f.layerDepth = 8 + c.golomb()&0xff // higher bits mean something else
 	c.need(f.layerDepth <= 16)
 	c.upTo(8)
 	c.Take(1)
@@ -114,7 +115,7 @@ func readFormat(c *cutter) (f format) {
 // number reads a coefficient. whole is the Exp-Golomb code of its integer part.
 func (f format) number(c *cutter) (whole, fraction int) {
 	if !f.isFloat {
-		whole = c.Golomb()
+		whole = c.golomb()
 	}
 	return whole, c.Take(f.fraction)
 }
@@ -130,10 +131,10 @@ func (f format) withUnit(b bits, value int) bits {
 
 func (u *rpu) readMapping(c *cutter) {
 	const mostPieces = 8
-	m := &mapping{}
+	m := &mapping{format: u.format}
 	m.start = c.cut(func() {
 		u.mappingID = c.upTo(maxID)
-		c.SkipGolombs(2)
+		c.skipGolombs(2)
 	})
 	pieces := 0
 	m.pivots = c.cut(func() {
@@ -146,7 +147,7 @@ func (u *rpu) readMapping(c *cutter) {
 		c.need(c.Take(3) == 0) // it is linear
 		c.At += 2 * u.baseDepth
 	}
-	m.tiles = c.cut(func() { c.SkipGolombs(2) })
+	m.tiles = c.cut(func() { c.skipGolombs(2) })
 	m.curves = c.cut(func() {
 		for range pieces {
 			u.skipPiece(c)
