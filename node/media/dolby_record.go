@@ -1,5 +1,7 @@
 package media
 
+import "strconv"
+
 // A DolbyRecord is what a container says about a video with Dolby Vision in a single layer.
 type DolbyRecord struct {
 	Profile, Level int
@@ -38,6 +40,14 @@ func (r DolbyRecord) Encode() []byte {
 	return append([]byte{version, 0, byte(fields >> 8), byte(fields), byte(r.Base << 4)}, make([]byte, size-5)...)
 }
 
+// SetDolbyRecord marks a video as Dolby Vision, for a stored record that [DolbyExtra] has accepted.
+func (s *Stream) SetDolbyRecord(content []byte) {
+	profile, base := profileAndBase(content)
+	s.DolbyVision, s.Color = true, s.Color.WithDolbyVision(Text(strconv.Itoa(int(profile))), Text(strconv.Itoa(int(base))))
+}
+
+func profileAndBase(record []byte) (profile, base byte) { return record[2] >> 1, record[4] >> 4 }
+
 // Names of the extras that describe Dolby Vision in any container.
 const (
 	DolbyRecordExtra = "Dolby Vision record"
@@ -55,7 +65,7 @@ func DolbyExtra(kind string, content []byte) (_ Extra, ok bool) {
 		return Extra{}, false
 	}
 
-	profile, base := content[2]>>1, content[4]>>4
+	profile, base := profileAndBase(content)
 	if base == discBase {
 		base = 1
 	}

@@ -49,7 +49,7 @@ func trackEntries(r *binio.Reader) (all [][]byte) {
 	return all
 }
 
-// CorrectTracks adds the crop and the HDR tags of the video, and recognises WebVTT subtitles.
+// CorrectTracks adds the crop, the HDR tags and the Dolby Vision of the video, and recognises WebVTT subtitles.
 func CorrectTracks(r *binio.Reader, info *media.Info) {
 	entries := trackEntries(r)
 	for i := range info.Streams {
@@ -64,8 +64,18 @@ func CorrectTracks(r *binio.Reader, info *media.Info) {
 			colour := childOf(video, idColour)
 			addCrop(s, video)
 			s.SetContainerHDR(numberOf(colour, idPrimaries), numberOf(colour, idTransfer), numberOf(colour, idMatrix))
+			addDolbyRecord(s, entry)
 		case s.Type == "subtitle" && codec == "S_TEXT/WEBVTT" && childOf(entry, idEncodings) == nil:
 			s.Codec, s.MatroskaWebVTT = "webvtt", true
+		}
+	}
+}
+
+// addDolbyRecord marks a video whose track entry has such a record, which FFmpeg 4.4 does not read.
+func addDolbyRecord(film *media.Stream, entry []byte) {
+	for _, mapping := range childrenOf(entry, idAdditionMapping) {
+		if x, _ := dolbyMapping(mapping.body); x.Name == media.DolbyRecordExtra && !film.DolbyVision {
+			film.SetDolbyRecord(childOf(mapping.body, idAdditionData))
 		}
 	}
 }
