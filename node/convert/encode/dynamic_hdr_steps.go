@@ -103,10 +103,10 @@ func (o outputEditor) settleJoinedDolby(parts []string) (err error) {
 func (a attempt) firstFrameFile() string { return a.Output + ".first-frame" }
 
 // wholeDataArgs returns the further outputs that list the [attempt.frameData] and the [attempt.firstFrameFile] of a conversion in
-// one piece, or nil if it keeps no such data. Where they could disturb, they are added only for a source that is known to have it.
+// one piece, or nil if it keeps no such data. Beside other inputs they could cost a second run, so the source must be known to have it.
 func (a attempt) wholeDataArgs() []string {
 	d, skips := a.plan.Video.DynamicHDR(), a.plan.From != 0 && a.Info.Container.IsMPEG()
-	if a.sample || a.tracks.Film() == nil || !d.KeepsPlus() || !d.IsExpected() && (skips || a.hasOtherInputs()) {
+	if a.sample || a.tracks.Film() == nil || !d.KeepsPlus() || !d.IsExpected() && a.hasOtherInputs() {
 		return nil
 	}
 	var bounds []string

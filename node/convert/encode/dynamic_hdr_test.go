@@ -88,6 +88,17 @@ func TestDynamicHDRStaysWithItsFrame(t *testing.T) {
 	}
 }
 
+func TestDynamicHDRThatBeginsLateInABroadcastSurvivesATrim(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	task := requested(t, ffmpegtest.DynamicFilm{}.Make(t, "in.ts"), "mkv", "{"+keepingHEVC+`,"from":2.5,"audio_codec":"aac"}`)
+	for i := range task.Info.Streams {
+		task.Info.Streams[i].HDR10Plus, task.Info.Streams[i].DolbyVision = false, false // as if its start had none
+	}
+	convertDynamic(t, task)
+	wantDynamic(t, task.Output, ffmpegtest.NumberedData("", 63, 75))
+}
+
 // Phones cut a clip with an edit list, and their last frames may seem to be shown before they are decoded.
 func TestDynamicHDROfAPhoneClipIsKept(t *testing.T) {
 	suite.Slow(t)
