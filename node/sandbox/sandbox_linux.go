@@ -67,17 +67,28 @@ func (c Cell) Do(f func()) error {
 			done <- c.Do(f)
 			return
 		}
-		err := c.enter()
+		var held descriptors
+		err := c.enter(&held)
 		if err == nil {
 			f()
 		}
+		held.close()
 		done <- err // the thread exits with this goroutine, because it stays locked
 	}()
 	return <-done
 }
 
+// descriptors keeps the paths of rules open. On 9p, which WSL 2 uses for the drives of Windows, a rule ends when its file is closed.
+type descriptors []int
+
+func (d descriptors) close() {
+	for _, fd := range d {
+		unix.Close(fd)
+	}
+}
+
 // enter sandboxes the calling thread permanently.
-func (c Cell) enter() error {
+func (c Cell) enter(held *descriptors) error {
 	version, _, errno := unix.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, 0, 0, unix.LANDLOCK_CREATE_RULESET_VERSION)
 	if errno != 0 {
 		return fmt.Errorf("%w: %w", ErrNone, errno)
@@ -92,13 +103,13 @@ func (c Cell) enter() error {
 	defer unix.Close(int(rules))
 	for access, paths := range c.grants() {
 		for _, path := range paths {
-			if err := allow(int(rules), access&attr.Handled_access_fs, path, open); err != nil {
+			if err := held.allow(int(rules), access&attr.Handled_access_fs, path, open); err != nil {
 				return fmt.Errorf("let a program use %s: %w", path, err)
 			}
 		}
 	}
 	for _, path := range c.Read {
-		if err := allow(int(rules), read&attr.Handled_access_fs, path, openInput); err != nil {
+		if err := held.allow(int(rules), read&attr.Handled_access_fs, path, openInput); err != nil {
 			return fmt.Errorf("let a program read %s: %w", path, err)
 		}
 	}
@@ -189,12 +200,12 @@ func openWithoutLinks(path string) (fd int, err error) {
 
 // allow adds a rule for a path. A path that cannot be opened is skipped; the program will get its
 // own error.
-func allow(rules int, access uint64, path string, open func(path string) (fd int, err error)) error {
+func (d *descriptors) allow(rules int, access uint64, path string, open func(path string) (fd int, err error)) error {
 	fd, err := open(path)
 	if err != nil {
 		return nil
 	}
-	defer unix.Close(fd)
+	*d = append(*d, fd)
 	var st unix.Stat_t
 	if err := unix.Fstat(fd, &st); err != nil {
 		return fmt.Errorf("stat: %w", err)
