@@ -1,6 +1,6 @@
 # All nodes of a mesh use this image. To replace the base images: --build-arg BUILDER=… --build-arg RUNTIME=…
-ARG BUILDER=golang:1.27-bookworm
-ARG RUNTIME=debian:bookworm-slim
+ARG BUILDER=golang:1.27-trixie
+ARG RUNTIME=debian:trixie-slim
 
 FROM ${BUILDER} AS build
 WORKDIR /src
@@ -21,11 +21,12 @@ RUN mkdir /linked \
     | xargs cp -L --parents -t /linked /usr/bin/ffmpeg /usr/bin/ffprobe /etc/ssl/certs/ca-certificates.crt
 
 FROM ${RUNTIME}
-# VA-API drivers, which FFmpeg loads at run time. The default is Intel's, on amd64. AMD's is much larger:
-# --build-arg GPU_DRIVERS=mesa-va-drivers
+# VA-API drivers, which FFmpeg loads at run time. The default is Intel's, on amd64: the free ones cannot encode HEVC before 2019.
+# AMD's is much larger: --build-arg GPU_DRIVERS=mesa-va-drivers
 ARG GPU_DRIVERS=
 RUN drivers="${GPU_DRIVERS}"; \
-    if [ -z "$drivers" ] && [ "$(dpkg --print-architecture)" = amd64 ]; then drivers="intel-media-va-driver i965-va-driver"; fi; \
+    if [ -z "$drivers" ] && [ "$(dpkg --print-architecture)" = amd64 ]; then drivers="intel-media-va-driver-non-free i965-va-driver-shaders"; fi; \
+    find /etc/apt -name '*.list' -o -name '*.sources' | xargs sed -i 's/ main$/ main non-free/'; \
     apt-get update && apt-get install -y --no-install-recommends $drivers && rm -rf /var/lib/apt/lists/*
 # With --gpus, NVIDIA's container toolkit mounts the host's driver. It includes NVENC only on request.
 ENV NVIDIA_DRIVER_CAPABILITIES=compute,video,utility

@@ -41,8 +41,8 @@ services:
     build:
       context: .
       args:
-        BUILDER: ${MALLA_BUILDER:-golang:1.27-bookworm}
-        RUNTIME: ${MALLA_RUNTIME:-debian:bookworm-slim}
+        BUILDER: ${MALLA_BUILDER:-golang:1.27-trixie}
+        RUNTIME: ${MALLA_RUNTIME:-debian:trixie-slim}
         VERSION: ${MALLA_VERSION:-}
     pull_policy: missing
     environment: {<<: *settings, MALLA_NAME: node1}
