@@ -143,6 +143,11 @@ func (s *localNode) SetBuilds(builds uint64) {
 	s.gossip.updateMeta(func(m *meta) { m.builds = builds })
 }
 
+// SetCards is like [Cluster.SetBuilds] for this node's graphics cards.
+func (s *localNode) SetCards(cards uint64) {
+	s.gossip.updateMeta(func(m *meta) { m.cards = cards })
+}
+
 // Members returns all nodes known through gossip, including this one, sorted by name. The data is a
 // hint and may be seconds old.
 func (s *localNode) Members() []Member {

@@ -38,6 +38,7 @@ type Member struct {
 	Zone    string
 	Version string
 	Builds  uint64 // see [Cluster.SetBuilds]; 0 if not reported
+	Cards   uint64 // see [Cluster.SetCards]; likewise
 	HTTP    string // host:port of its API
 	Peer    string // host:port of its link
 	Gossip  string // host:port of its gossip
@@ -242,7 +243,7 @@ func (t *peerTable) members(silence time.Duration) []Member {
 	all := make([]Member, 0, len(t.peers))
 	for id, p := range t.peers {
 		m := Member{
-			ID: id, Name: p.meta.name, Zone: p.meta.zone, Version: p.meta.version, Builds: p.meta.builds,
+			ID: id, Name: p.meta.name, Zone: p.meta.zone, Version: p.meta.version, Builds: p.meta.builds, Cards: p.meta.cards,
 			HTTP: p.httpAddr(), Peer: p.peerAddr(), Gossip: p.gossip,
 			State: p.state, Since: p.since, Load: p.load, LoadAt: p.loadAt, Connection: p.connection,
 		}

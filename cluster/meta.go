@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"strconv"
 
+	"github.com/hashicorp/memberlist"
+
 	"malla/cluster/state"
 )
 
@@ -41,6 +43,7 @@ type meta struct {
 	generation uint64 // of its mesh; see [raftFilter]
 	forced     bool   // meshes of older generations must stop; see [recoveryClaim]
 	builds     uint64 // see [Cluster.SetBuilds]
+	cards      uint64 // see [Cluster.SetCards]
 
 	revision  uint32                // counts the changes; it orders them while memberlist ignores a node that has moved
 	others    [maxOthers]netip.Addr // its other IPv4 addresses, then zero values
@@ -63,11 +66,13 @@ const (
 	flagPatient
 	flagBuilds // the builds follow the generation
 	flagLists  // the revision, the other addresses and the unreached nodes follow the builds
+	flagCards  // the cards follow those
 )
 
 // encode returns the wire format: version (1 byte), flags (1), expect (1), epoch (8), ports (2+2),
 // the strings, each prefixed with a length byte, then the generation (8) and the builds (8), each unless it is 0.
 // Last, unless all are empty, come the revision (4), the other addresses and the unreached nodes: a count (1), and 4 bytes for each.
+// The cards (8) follow unless they are 0, or all else is so long that they do not fit.
 func (m meta) encode() []byte {
 	var flags byte
 	if m.joined {
@@ -117,6 +122,10 @@ func (m meta) encode() []byte {
 			out = append(append(out, byte(len(list)/4)), list...)
 		}
 	}
+	if m.cards != 0 && len(out)+8 <= memberlist.MetaMaxSize {
+		out[1] |= flagCards
+		out = binary.BigEndian.AppendUint64(out, m.cards)
+	}
 	return out
 }
 
@@ -156,6 +165,7 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		peerPort: binary.BigEndian.Uint16(in[13:]),
 	}
 	recovered, hasBuilds, hasLists := in[1]&flagRecovered != 0, in[1]&flagBuilds != 0, in[1]&flagLists != 0
+	hasCards := in[1]&flagCards != 0
 	in = in[fixed:]
 	for _, text := range []*string{&m.host, &m.name, &m.zone, &m.version} {
 		if len(in) == 0 || len(in) < 1+int(in[0]) {
@@ -176,22 +186,29 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		}
 		m.builds, in = binary.BigEndian.Uint64(in), in[8:]
 	}
-	if hasLists && !m.decodeLists(in) {
+	complete := true
+	if hasLists {
+		in, complete = m.decodeLists(in)
+	}
+	if !complete || (hasCards && len(in) < 8) {
 		return meta{}, errMeta
+	}
+	if hasCards {
+		m.cards = binary.BigEndian.Uint64(in)
 	}
 	return m, nil
 }
 
-// decodeLists reads the revision, the other addresses and the unreached nodes, and reports whether they are complete.
-func (m *meta) decodeLists(in []byte) bool {
+// decodeLists reads the revision, the other addresses and the unreached nodes, and returns what follows them.
+func (m *meta) decodeLists(in []byte) (rest []byte, complete bool) {
 	if len(in) < 4 {
-		return false
+		return nil, false
 	}
 	m.revision, in = binary.BigEndian.Uint32(in), in[4:]
 	var lists [2][]byte
 	for i := range lists {
 		if len(in) == 0 || len(in) < 1+4*int(in[0]) {
-			return false
+			return nil, false
 		}
 		end := 1 + 4*int(in[0])
 		lists[i], in = in[1:end], in[end:]
@@ -202,7 +219,7 @@ func (m *meta) decodeLists(in []byte) bool {
 	for i := range min(len(lists[1])/4, maxUnreached) {
 		m.unreached[i] = shortID(lists[1][4*i:])
 	}
-	return true
+	return in, true
 }
 
 // peerAddr returns the address of the node's link.

@@ -22,6 +22,7 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 	}
 	for name, m := range map[string]meta{
 		"empty": {id: someID}, "with a list": {id: someID, unreached: [maxUnreached]shortID{{1}}},
+		"with cards": {id: someID, cards: 9}, "with cards after a list": {id: someID, revision: 1, cards: 1 << 59},
 		"with builds": {id: someID, builds: 7}, "with everything as long as it may be": full,
 	} {
 		if err := m.check(); err != nil {

@@ -122,6 +122,7 @@ type Config struct {
 	NewJoinCode   func() joincode.Code                                             // returns a code with a new token; nil: no node can join
 	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // like NewJoinCode, for convert-only codes that begin with these URLs
 	Shrink        nodes.ShrinkFunc                                                 // nil: refused
+	Cards         nodes.CardsFunc                                                  // nil: no node has graphics cards
 
 	TokenKeys    func() [][]byte // returns the mesh's secret keys, at least 32 bytes each; the first signs, all are accepted
 	MeshID       string          // public, hexadecimal

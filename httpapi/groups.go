@@ -38,6 +38,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Look:          cfg.Look,
 		NewJoinCode:   cfg.NewJoinCode,
 		Shrink:        cfg.Shrink,
+		Cards:         cfg.Cards,
 		NewHelperCode: cfg.NewHelperCode,
 		Backup:        cfg.Backup,
 	}

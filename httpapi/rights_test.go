@@ -104,6 +104,7 @@ func TestRights(t *testing.T) {
 		"GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
 		"PATCH /nodes/:id": {signIn, denied, denied, ok},
 		"GET /events":      {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok},
+		"GET /nodes/:id/cards":     {signIn, denied, denied, ok},
 		"DELETE /nodes/:id/drain":  {signIn, denied, denied, ok},
 		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok},
 		"DELETE /cluster/join-codes/:id": {signIn, denied, denied, none},

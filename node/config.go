@@ -59,6 +59,7 @@ type Config struct {
 	Zone         string // location of the node; copies go to different zones
 	Copies       int    // copies of every chunk, on different nodes
 	Slots        int    // number of concurrent tasks; negative: this node does not convert
+	CardSlots    int    // conversions that each graphics card encodes at once; 0: the default; negative: it uses no card
 	PublicURL    string // URL at which users reach the mesh; the prefix of links
 	Signup       Signup
 	Reserve      uint64        // bytes to leave free on the disk; 0: 5 GB or a tenth of the disk, whichever is less
@@ -89,6 +90,8 @@ type Config struct {
 	Processors int               // replaces the number of processors, for tests; 0: count them
 	Watch      folders.WatchFunc // reports changes in served folders, for tests; nil: the system does
 	Passwords  auth.Cost         // cost of password hashing, for tests; zero: the default
+
+	CardTestHeight int // of the films with which they are tested, for tests; 0: 1080
 
 	Version string
 	Logger  *slog.Logger

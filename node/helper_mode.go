@@ -193,7 +193,7 @@ func (n *Node) openHelper(cfg helper.Config) (err error) {
 	cfg.Dir, cfg.Key, cfg.Name, cfg.Named, cfg.Version = dir, n.key, n.name, n.identity.Named, n.cfg.Version
 	cfg.Slots, cfg.Threads, cfg.Scratch = max(0, n.cfg.Slots), cmp.Or(n.cfg.Processors, cgroup.Processors()), filepath.Join(dir, "scratch", "tasks")
 	cfg.Load, cfg.Reserve, cfg.Ended = n.helperLoad(), n.checkHelperSpace, newConversionMetrics(n.metrics).Ended
-	cfg.Sockets, cfg.LocalNetwork, cfg.Logger = n.cfg.Sockets, n.cfg.localNetwork(), n.log
+	cfg.Sockets, cfg.LocalNetwork, cfg.Cards, cfg.Logger = n.cfg.Sockets, n.cfg.localNetwork(), n.cardReports, n.log
 	if n.helper, err = helper.New(cfg); err != nil {
 		return err
 	}
@@ -233,6 +233,7 @@ func (n *Node) helperLoad() func(context.Context) wire.Load {
 		load := wire.Load{
 			CPU: l.CPU, MemoryUsed: l.MemoryUsed, MemoryTotal: l.MemoryTotal, DiskFree: l.DiskFree - min(l.DiskFree, n.reserve), DiskTotal: l.DiskTotal,
 			Encoders: n.encoders.Load(), Builds: n.builds.Load(), NoFFmpeg: n.ffmpeg == nil, Unjailed: n.ffmpeg != nil && n.ffmpeg.SandboxError() != nil,
+			Cards: n.cardGroups.Load(),
 		}
 		n.lastLoad.Store(&load)
 		return load
@@ -241,7 +242,7 @@ func (n *Node) helperLoad() func(context.Context) wire.Load {
 
 // startHelper is [Node.Start] for a helper.
 func (n *Node) startHelper() {
-	n.life.run("encoders", n.probeHardware)
+	n.life.run("cards", n.testCards)
 	n.life.run("convert-only", func(ctx context.Context) error {
 		if n.ffmpeg != nil && n.cfg.FFmpeg == nil && n.cfg.Slots > 0 && os.MkdirAll(filepath.Join(n.cfg.Data, "scratch"), 0o700) == nil {
 			n.builds.Store(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
@@ -274,6 +275,7 @@ func (n *Node) sayGoodbye() error {
 func (n *Node) openFFmpeg(reserve func(bytes int64) (release func(), err error)) error {
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
 		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
+		CardSlots: max(0, n.cfg.CardSlots),
 	})
 	if errors.Is(err, ffmpeg.ErrMissing) {
 		n.log.Warn("FFmpeg not found: this node cannot convert files or check uploads", "err", err)
@@ -284,7 +286,8 @@ func (n *Node) openFFmpeg(reserve func(bytes int64) (release func(), err error))
 		return err
 	}
 	n.ffmpeg = runner
-	n.encoders.Store(ffmpeg.EncoderBits(runner.Encoders()))
+	n.openCards()
+	n.announceEncoders()
 	if !slices.Contains(runner.Encoders(), "libx264") {
 		n.log.Warn("FFmpeg is incomplete: it has no libx264, and may not decode all films",
 			"cure", "install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla")

@@ -215,7 +215,7 @@ func (n *Node) plannedSlots() []int {
 // helperMember returns what gossip would say about a helper. found is false if no host knows of it.
 func helperMember(p host.Presence, found bool, tasks int, now time.Time) cluster.Member {
 	const almostFull = 64 << 20
-	m := cluster.Member{State: cluster.Dead, Since: p.Since, LoadAt: p.Since, Builds: p.Load.Builds}
+	m := cluster.Member{State: cluster.Dead, Since: p.Since, LoadAt: p.Since, Builds: p.Load.Builds, Cards: p.Load.Cards}
 	m.Load = cluster.Load{CPU: p.Load.CPU, MemoryUsed: p.Load.MemoryUsed, MemoryTotal: p.Load.MemoryTotal}
 	m.Load.DiskFree, m.Load.DiskTotal = p.Load.DiskFree, p.Load.DiskTotal
 	m.Load.Work = cluster.Work{Slots: p.Slots, Encoders: p.Load.Encoders, NoFFmpeg: p.Load.NoFFmpeg, Full: p.Load.DiskTotal > 0 && p.Load.DiskFree < almostFull}

@@ -27,7 +27,7 @@ type idleReasons struct {
 var obstacleCodes = map[schedule.Obstacle]api.IdleCode{
 	schedule.LacksEncoder: api.IdleEncoder, schedule.NotLent: api.IdleNotLent, schedule.LacksDisk: api.IdleDisk, schedule.LacksMemory: api.IdleMemory,
 	schedule.HasFailed: api.IdleFailures, schedule.LacksFont: api.IdleFont, schedule.OtherBuild: api.IdleVersion, schedule.SlowLine: api.IdleLine,
-	schedule.SlowProcessor: api.IdleSpeed, schedule.OnePiece: api.IdleOnePiece,
+	schedule.SlowProcessor: api.IdleSpeed, schedule.OnePiece: api.IdleOnePiece, schedule.OtherCard: api.IdleCard,
 }
 
 // of returns the reason of a node, or nil.

@@ -25,8 +25,8 @@ var mayImport = map[string][]string{
 	"node/localfiles":       {"node/input/localfiles"},                             // an alias for other programs
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
-	"node/cli":              {"node", "node/awake", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
+	"node":                  {"node/cards", "node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
+	"node/cli":              {"node/doctor", "node", "node/awake", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/library/sidecar":  {"node/media"}, // for texts in old encodings
 	"node/pipeline":         {"cluster/state"},
@@ -146,11 +146,14 @@ var mayImport = map[string][]string{
 		"node/library/sidecar", // for subtitle files
 		"node/convert/replace",
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
-		"blobs", "cluster/state", "cluster/tracing"}, // blobs only for Ref
+		"blobs", "cluster/schedule", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/stream": {"node/input", "node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts",
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
+	"node/cards": {"node/stream/transcode", "node/convert/encode", "node/convert/plan", "node/convert/spec",
+		"node/ffmpeg/tonemap", "node/ffmpeg", "node/media", "httpapi/api"}, // api for the form of the results
+	"node/doctor": {"node/cards", "node/convert/encode", "node/convert/spec", "node/ffmpeg", "httpapi/api", "blobs/files", "cluster/cgroup"},
 
 	// Convert-only nodes, and the side of their hosts. A helper needs state only for IDs and levels.
 	"node/helper/wire": {"httpapi/api", "node/convert/encode", "node/convert/note", "node/convert/plan", "node/convert/spec", "node/ffmpeg", "node/media",
@@ -189,7 +192,7 @@ var mayImport = map[string][]string{
 
 	"node/tools/screenshots":         {"httpapi", "httpapi/api", "tools", "web"},                                  // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
-	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest", "node/nodetest/mediacache"},
+	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest", "node/nodetest/mediacache", "node/nodetest/suite", "blobs/files"},
 	"node/convert/plan/plantest":     {"node/media"},
 	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
 	"node/nodetest/mediacache":       {"node/nodetest/repo"},

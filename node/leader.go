@@ -14,6 +14,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/schedule"
 	"malla/cluster/state"
+	"malla/node/convert"
 	"malla/node/ffmpeg"
 )
 
@@ -25,6 +26,7 @@ type leader struct {
 	state      *state.State
 	cluster    leaderCluster
 	peers      *peers
+	planner    *convert.Planner
 	settings   func() state.Settings
 	countLost  func(state.Cause)
 	grace      time.Duration // how long a node must be down before its tasks are taken
@@ -64,6 +66,7 @@ func (l *leader) lead(ctx context.Context) {
 	l.timing.Store(nil)
 	var watch sync.WaitGroup
 	watch.Go(func() { l.watchProgress(ctx) })
+	watch.Go(func() { l.balanceEncoders(ctx) })
 	defer watch.Wait()
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
@@ -129,7 +132,7 @@ func (l *leader) mesh() schedule.Mesh {
 
 // meshOf returns what every node knows of the scheduler's description of the mesh.
 func meshOf(nodes []nodeInfo) schedule.Mesh {
-	m := schedule.Mesh{BuildMask: ffmpeg.BuildMask, Cards: ffmpeg.CardBits()}
+	m := schedule.Mesh{BuildMask: ffmpeg.BuildMask, Cards: ffmpeg.CardBits(), CardGroup: cardGroup}
 	for _, k := range nodes {
 		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)

@@ -40,6 +40,7 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/dlna"
+	"malla/node/cards"
 	"malla/node/convert"
 	"malla/node/convert/encode"
 	"malla/node/convert/worker"
@@ -133,6 +134,10 @@ type Node struct {
 	history   httpapi.History // recent statistics of the mesh
 	startedAt time.Time       // start time
 	full      atomic.Bool     // whether the disk was last reported as full
+
+	cards      *cards.Tester // nil if it uses no graphics card
+	cardGroups atomic.Uint64 // see [ffmpeg.CardGroups]
+	announcing sync.Mutex    // keeps the changes of that and of encoders in order
 
 	foldersHaveCopies atomic.Bool // while draining: other nodes have the required copies of its served folders
 
@@ -413,12 +418,12 @@ func (n *Node) openWork() error {
 	n.planner = convert.New(convert.Config{
 		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.prober, Encoder: encoder, Fits: n.resultFits,
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
-		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
+		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()), Cards: meshCards{n},
 	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: uploads, Judge: rules.Judge{},
 		Describe: probe.Describe, Recall: probe.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
-		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
+		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()), Changer: n.planner,
 		Workers: n.peers.workers, Memory: n.memory, Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
 	}
 	if n.cfg.LocalFiles != "" {
@@ -452,7 +457,7 @@ func (n *Node) openWork() error {
 	n.peers.worker = n.worker
 	n.link.Handle("GET "+progressPath, http.HandlerFunc(n.peers.serveProgress))
 	n.leader = &leader{
-		state: n.state, cluster: n.cluster, peers: n.peers, settings: n.settings, countLost: newLostAttempts(n.metrics),
+		state: n.state, cluster: n.cluster, peers: n.peers, planner: n.planner, settings: n.settings, countLost: newLostAttempts(n.metrics),
 		grace: n.cfg.Timing.DeadGrace, stallAfter: n.cfg.Timing.StallAfter, sweepEvery: n.cfg.Timing.Sweep, log: n.log,
 	}
 	return nil
@@ -555,6 +560,7 @@ func (n *Node) openAPI() error {
 		NewJoinCode:    n.openHost().NewCode,
 		NewHelperCode:  func(ctx context.Context, urls ...string) (joincode.Code, error) { return n.host.NewCode(ctx, urls...) },
 		Shrink:         n.shrink,
+		Cards:          n.cardsOf,
 		JellyfinDir:    filepath.Join(n.cfg.Data, "jellyfin"),
 		HTTPS:          n.secureHost(),
 		SearchTMDBPage: n.metadata.Search,
@@ -575,6 +581,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("POST "+lockout.Path, counted.Handler())
 	n.link.Handle("GET "+overruledPath, http.HandlerFunc(n.serveOverruled))
 	n.link.Handle("GET "+historyPath, http.HandlerFunc(n.serveHistory))
+	n.link.Handle("GET "+cardsPath, http.HandlerFunc(n.serveCards))
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
 	n.link.Handle("POST "+checkPath, n.checker)
 	n.link.Handle("GET "+folderCheckPath, folderChecks{n})
@@ -663,7 +670,7 @@ func (n *Node) Start() error {
 	n.life.run("televisions", func(ctx context.Context) error { return once(ctx, n.Begun, n.runDLNA) })
 	n.life.run("Jellyfin discovery", func(ctx context.Context) error { return once(ctx, n.Begun, n.runJellyfinDiscovery) })
 	n.life.run("history", func(ctx context.Context) error { return n.whenReady(ctx, n.recordHistory) })
-	n.life.run("encoders", n.probeHardware)
+	n.life.run("cards", n.testCards)
 	n.life.run("builds", n.probeBuilds)
 	n.startHosting()
 	n.serveAPI()
@@ -731,19 +738,6 @@ func (n *Node) requestPreviews(id state.MediaID) {
 func (n *Node) scrub(ctx context.Context) error {
 	disk.Background()
 	return n.replica.Scrub(ctx)
-}
-
-// probeHardware finds out which hardware encoders work on this machine. That takes a moment, and
-// nothing waits for it.
-func (n *Node) probeHardware(ctx context.Context) error {
-	if n.ffmpeg == nil || n.cfg.FFmpeg != nil || !ffmpeg.MayHaveHardware() {
-		return nil
-	}
-	if found := n.ffmpeg.Hardware().Probe(ctx); len(found) > 0 {
-		n.log.Info("hardware encoders are available", "encoders", found)
-	}
-	n.encoders.Store(ffmpeg.EncoderBits(n.ffmpeg.Encoders()))
-	return nil
 }
 
 // probeBuilds finds out with which other nodes this one can share a film, once there are any.

@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/httpapi/api"
+	"malla/node/ffmpeg"
 )
 
 // A nodeInfo combines everything that this node knows about a node of the mesh. Its methods convert it
@@ -75,7 +76,7 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 	if !k.record.DrainingAt.IsZero() || k.member.State != cluster.Alive || k.member.CutOff || l.Slots == 0 || l.Full {
 		return schedule.Node{}, false
 	}
-	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds}
+	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds, Cards: k.member.Cards}
 	n.Pace = schedule.StoredPace(k.record, time.Now())
 	if k.helper {
 		n.Helper, n.Line, n.DiskFree = true, k.line, l.DiskFree
@@ -128,6 +129,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 	}
 	s.Latency, s.Loss = k.member.Connection.Latency.Round(100*time.Microsecond).Seconds(), math.Round(1000*k.member.Connection.Loss)/1000
 	s.Disk, s.Log = diskState(l), logState(l)
+	s.HardwareEncoders = ffmpeg.HardwareIn(l.Encoders)
 	s.Freeing, s.FreeIn = l.Freeing, l.FreeIn
 	if l.Left > 0 {
 		s.Repair = &httpapi.Repair{Chunks: l.Left, Bytes: l.LeftBytes, Rate: l.Rate}

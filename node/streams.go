@@ -26,6 +26,7 @@ func (n *Node) openStreams(runner *ffmpeg.Runner, scratch string) error {
 		Reprobe:  n.prober.Reprobe,
 		Makers:   n.peers.streamMakers,
 		Encoders: n.peers.makerEncoders,
+		Cards:    n.playbackCards,
 		Peers:    n.peers,
 		Slots:    n.cfg.Slots,
 		Threads:  cgroup.Processors(),

@@ -12,16 +12,17 @@ import (
 // A segmentGroup stands for the segments of a job that may go to the same nodes.
 type segmentGroup struct {
 	job     state.JobID
+	kind    state.TaskKind
 	members bool // no helper may encode them
 }
 
 // barredFrom returns the nodes that must not encode a segment or a whole film: those that its job avoids, and those with
 // another build of the encoder. If any node could take the segment, one still can.
 func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
-	if k.Kind != state.Segment && (k.Kind != state.Convert || !slices.ContainsFunc(k.Tries, lacksFont)) {
+	if !p.followsAvoid(k) {
 		return nil
 	}
-	group := segmentGroup{k.Job, l.refused}
+	group := segmentGroup{k.Job, k.Kind, l.refused}
 	barred, known := p.barred[group]
 	if known {
 		return barred
@@ -32,7 +33,7 @@ func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	})
 	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
 	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
-	if p.mesh.BuildMask != nil && k.Kind == state.Segment {
+	if k.Kind == state.Segment {
 		allowed = p.withOneBuild(allowed, k, l)
 	}
 	if len(allowed) < len(able) {
@@ -57,7 +58,7 @@ func preferring[T any](nodes []T, good func(T) bool) []T {
 
 // shareFilms reports whether two nodes can encode segments of the same job.
 func (p *planner) shareFilms(a, b *candidate, k *state.Task) bool {
-	return p.mesh.BuildMask == nil || (a.Builds^b.Builds)&p.mesh.BuildMask(k.Needs, k.Class) == 0
+	return p.buildOf(a, k) == p.buildOf(b, k)
 }
 
 // A buildGroup has the nodes that can share a film.
@@ -79,12 +80,11 @@ type buildGroup struct {
 // segments stay until the assembly, so a group that returns continues.
 func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*candidate {
 	const sooner = 0.9
-	mask := p.mesh.BuildMask(k.Needs, k.Class)
-	if !slices.ContainsFunc(nodes, func(c *candidate) bool { return c.Builds&mask != nodes[0].Builds&mask }) {
+	if !slices.ContainsFunc(nodes, func(c *candidate) bool { return !p.shareFilms(c, nodes[0], k) }) {
 		return nodes
 	}
 	p.chooseBuildsInOrder()
-	groups := p.buildGroups(preferring(nodes, func(c *candidate) bool { return c.canRun(k.Needs) && c.hasDisk(l) }), k, l, mask)
+	groups := p.buildGroups(preferring(nodes, func(c *candidate) bool { return c.canRun(k.Needs) && c.hasDisk(l) }), k, l)
 	groups = preferring(groups, func(g *buildGroup) bool { return !g.defeated })
 	ends := cautiousEnds(groups)
 	holder := slices.MaxFunc(preferring(groups, func(g *buildGroup) bool { return g.finished }), func(a, b *buildGroup) int {
@@ -93,14 +93,14 @@ func (p *planner) withOneBuild(nodes []*candidate, k *state.Task, l loan) []*can
 	best := holder
 	for _, g := range groups {
 		if g != holder && !g.finished && !holder.latest.IsZero() {
-			g.ahead += p.queuedAfter(k, holder.build, mask)
+			g.ahead += p.queuedAfter(k, holder.build)
 		}
 		if g.mayTakeFrom(holder) && ends(g) < sooner*ends(best) {
 			best = g
 		}
 	}
 	p.chosen[k.Job] = choice{k, best.build, best.left}
-	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best.build })
+	return preferring(nodes, func(c *candidate) bool { return p.buildOf(c, k) == best.build })
 }
 
 // A choice is that of a build for a film.
@@ -152,13 +152,13 @@ func (p *planner) queuedBefore(k *state.Task, build uint64) (seconds float64) {
 
 // queuedAfter returns the work of the user's later films of the same kind, unless a build has begun them. Others can do that instead of
 // repeating its work.
-func (p *planner) queuedAfter(k *state.Task, build, mask uint64) (seconds float64) {
+func (p *planner) queuedAfter(k *state.Task, build uint64) (seconds float64) {
 	for _, later := range p.waitingFilms {
 		if later.Owner != k.Owner || later.Priority != k.Priority || later.Needs != k.Needs || compareJobs(k, later) >= 0 {
 			continue
 		}
 		f := p.filmOf(later.Job)
-		if !slices.ContainsFunc(p.nodes, func(c *candidate) bool { return f.begunOn[c.ID] && c.Builds&mask == build }) {
+		if !slices.ContainsFunc(p.nodes, func(c *candidate) bool { return f.begunOn[c.ID] && p.buildOf(c, k) == build }) {
 			seconds += p.fastestSeconds(later) * f.waiting / cost(later)
 		}
 	}
@@ -184,18 +184,18 @@ func cautiousEnds(groups []*buildGroup) func(*buildGroup) float64 {
 }
 
 // buildGroups returns the groups of these nodes for the job of a segment.
-func (p *planner) buildGroups(nodes []*candidate, k *state.Task, l loan, mask uint64) []*buildGroup {
+func (p *planner) buildGroups(nodes []*candidate, k *state.Task, l loan) []*buildGroup {
 	byBuild := map[uint64]*buildGroup{}
 	for _, c := range nodes {
-		build := c.Builds & mask
+		build := p.buildOf(c, k)
 		if byBuild[build] == nil {
 			byBuild[build] = &buildGroup{build: build, ahead: p.queuedBefore(k, build)}
 		}
 		byBuild[build].add(c, p.throughput(c, k, l), p.secondsTaken(c, state.LongQueue))
 	}
 	groupOf := func(id state.NodeID) *buildGroup {
-		if c := p.byID[id]; c != nil && byBuild[c.Builds&mask] != nil {
-			return byBuild[c.Builds&mask]
+		if c := p.byID[id]; c != nil && byBuild[p.buildOf(c, k)] != nil {
+			return byBuild[p.buildOf(c, k)]
 		}
 		return &buildGroup{}
 	}

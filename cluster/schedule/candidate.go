@@ -36,6 +36,7 @@ type candidate struct {
 	score         float64                        // base score in the queue being filled
 	heapIndex     int                            // index in the heap, or -1
 
+	onCards  map[cardQueue]int                    // assigned tasks that need a card
 	running  [len(state.TaskQueues)][]*state.Task // assigned before this plan
 	measured bool                                 // its Pace is no guess
 	slowness float64                              // its Pace, divided by that of the fastest node

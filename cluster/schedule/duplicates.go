@@ -153,7 +153,10 @@ func (p *planner) segmentToCompare(idle *candidate) *state.Task {
 	}
 	for _, c := range p.nodes {
 		for _, k := range c.running[state.LongQueue] {
-			if k.Kind != state.Segment || k.Duplicate != nil || len(k.Tries) > 0 || c.measured && idle.measured || p.shareFilms(c, idle, k) {
+			if k.Kind != state.Segment || k.Needs&p.mesh.Cards != 0 {
+				continue
+			}
+			if k.Duplicate != nil || len(k.Tries) > 0 || c.measured && idle.measured || p.shareFilms(c, idle, k) {
 				continue
 			}
 			r, n := p.rule(k)

@@ -213,7 +213,7 @@ func (p *planner) throughput(c *candidate, k *state.Task, l loan) float64 {
 	if c.Helper && c.Line > 0 {
 		transfer = l.bytes / c.Line
 	}
-	return p.fastestSeconds(k) / max((p.slotSeconds(c, k)+transfer)/float64(c.Slots), transfer)
+	return p.fastestSeconds(k) / max((p.slotSeconds(c, k)+transfer)/float64(p.slotsFor(c, k)), transfer)
 }
 
 // secondsTaken returns the sum of the seconds for which the running tasks of a queue take a node's slots.

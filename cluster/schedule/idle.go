@@ -20,6 +20,7 @@ const (
 	HasFailed
 	LacksFont
 	OtherBuild
+	OtherCard
 	SlowLine
 	SlowProcessor
 	OnePiece
@@ -100,6 +101,8 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 	own := p.offerOf(c, k, r.loan)
 	slower := offers.fastest.node != nil && own.takes > clearly*offers.fastest.takes
 	switch {
+	case !c.hasEncoders(k.Needs) && c.hasEncoders(k.Needs&^p.mesh.Cards):
+		return OtherCard
 	case !c.hasEncoders(k.Needs):
 		return LacksEncoder
 	case c.Helper && n.member:
@@ -111,7 +114,9 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 	case c.excluded && !r.allowExcluded:
 		return HasFailed
 	case r.barred[c.ID] && slices.Contains(job.Avoid, c.ID):
-		return p.whyAvoided(c, k.Job)
+		return p.whyAvoided(c, &job)
+	case r.barred[c.ID] && k.Needs&p.mesh.Cards != 0:
+		return OtherCard
 	case r.barred[c.ID] && slices.ContainsFunc(p.members, func(m *candidate) bool { return m.Slots > 0 && m.Builds == 0 }): // it is still testing them
 		return NoObstacle
 	case r.barred[c.ID] && p.mayDuplicate(k.Queue()) && p.segmentToCompare(c) != nil:
@@ -129,17 +134,20 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 }
 
 // whyAvoided returns why a job avoids a node.
-func (p *planner) whyAvoided(c *candidate, job state.JobID) Obstacle {
-	for k := range p.view.TasksOf(job) {
+func (p *planner) whyAvoided(c *candidate, job *state.Job) Obstacle {
+	for k := range p.view.TasksOf(job.ID) {
 		for _, a := range k.Tries {
 			switch {
 			case a.Node != c.ID:
 			case lacksFont(a):
 				return LacksFont
-			case a.WrongPictures:
+			case a.WrongPictures, a.Reason == state.ReasonCardFailed:
 				return HasFailed
 			}
 		}
+	}
+	if job.Encoder != "" && c.Cards != 0 && len(job.EncoderChanges) > 0 { // its card is kept free for the next job
+		return NoObstacle
 	}
 	return OtherBuild
 }

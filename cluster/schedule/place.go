@@ -101,6 +101,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 				memory = p.memoryOf(k)
 			}
 			c.running[k.Queue()] = append(c.running[k.Queue()], k)
+			p.countOnCard(c, k)
 			if c.add(k, memory); c.Helper && k.Kind == state.Segment && m.Ending[k.ID] {
 				c.ending++
 			}
@@ -197,7 +198,7 @@ func (p *planner) choose(k *state.Task, rule rule, need need) (_ offer, free boo
 		return p.offerOf(best, k, rule.loan), true
 	case tooSlow:
 		return offers().first, false
-	case rule.near == nil && !rule.strict && len(rule.barred) == 0 && rule.loan.bytes == 0:
+	case rule.near == nil && !rule.strict && len(rule.barred) == 0 && rule.loan.bytes == 0 && k.Needs&p.mesh.Cards == 0:
 		p.unplaceable[need] = true
 	}
 	return offer{}, false
@@ -216,6 +217,7 @@ func (p *planner) assign(o offer, k *state.Task) {
 	}
 	o.accept()
 	o.node.add(k, p.memoryOf(k))
+	p.countOnCard(o.node, k)
 	p.heap.update(o.node, p.lane)
 	if f := p.films[k.Job]; f != nil && k.Kind == state.Segment {
 		f.begunOn[o.node.ID] = true
@@ -338,6 +340,9 @@ func (p *planner) countCapable(needs uint64) int {
 // score returns a node's score for a task, and whether the node may run it.
 func (p *planner) score(c *candidate, k *state.Task, r rule, n need) (float64, bool) {
 	if !c.canRun(n.encoders) || r.barred[c.ID] || c.excluded && !r.allowExcluded {
+		return 0, false
+	}
+	if !p.hasCardSlot(c, k) {
 		return 0, false
 	}
 	s := c.score

@@ -40,6 +40,7 @@ type Node struct {
 	MemoryFree uint64  // bytes; 0 if unknown
 	Encoders   uint64  // bit set as in [state.Task.Needs]; 0 if unknown, which counts as all
 	Builds     uint64  // see [Mesh]
+	Cards      uint64  // likewise
 	Pace       float64 // see [StoredPace]
 
 	Helper   bool    // it is no member; see [MayLend]
@@ -69,6 +70,10 @@ type Mesh struct {
 
 	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs and this class. It may be nil.
 	BuildMask func(needs uint64, class string) uint64
+
+	// CardGroup returns, for the Cards of a node and a task with these needs, a number in which nodes must agree to share segments, and
+	// how many such tasks the node encodes at once. That is 0 if the needs name no kind of card. It may be nil.
+	CardGroup func(cards, needs uint64) (group uint64, slots int)
 }
 
 // MaxAssignments is the maximum number of assignments in a plan, which keeps its log entry small. The next
@@ -117,7 +122,7 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 			case o.node != nil:
 				o.accept()
 				t.leave()
-			case t.head.Needs != 0 && p.lacksEncoders(t.head.Needs):
+			case t.head.Needs != 0 && p.lacksEncoders(t.head.Needs), p.waitsForCard(t.head):
 				t.skipJob()
 			default:
 				t.miss()

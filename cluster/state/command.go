@@ -234,6 +234,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"AddTempFile":       decodeAs[AddTempFile],
 	"KeepTempFile":      decodeAs[KeepTempFile],
 	"CancelBatch":       decodeAs[CancelBatch],
+	"ChangeEncoder":     decodeAs[ChangeEncoder],
 	"ChooseCRF":         decodeAs[ChooseCRF],
 	"NoteUnwritten":     decodeAs[NoteUnwritten],
 	"ReplaceServedFile": decodeAs[ReplaceServedFile],

@@ -134,6 +134,10 @@ type Job struct {
 	ErrorCode FailureCode `json:"error_code,omitempty"` // of Error
 
 	Replacement *Replacement `json:"replacement,omitempty"`
+
+	// Of a job that allows graphics cards, since [PreserveLevel].
+	Encoder        string          `json:"encoder,omitempty"` // that of a vendor, or "software"
+	EncoderChanges []EncoderChange `json:"encoder_changes,omitempty"`
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -283,6 +287,7 @@ type AddJob struct {
 	Rule        RuleID          `json:"rule,omitempty"`
 
 	Replacement *Replacement `json:"replacement,omitempty"`
+	Encoder     string       `json:"encoder,omitempty"` // see [Job]
 }
 
 // RequestLevel is the first format level at which jobs record the ID of the request that created
@@ -290,7 +295,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if c.Replacement != nil || slices.ContainsFunc(c.Tasks, NewTask.countsBytes) {
+	if c.Replacement != nil || c.Encoder != "" || slices.ContainsFunc(c.Tasks, NewTask.countsBytes) {
 		return PreserveLevel
 	}
 	if slices.ContainsFunc(c.Tasks, NewTask.needsFilmLevel) || len(c.NoteDetails) > 0 || c.Home != "" || c.KeepsParts || c.Subtitles != nil ||
@@ -355,7 +360,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
 		Home: c.Home, KeepsParts: c.KeepsParts, Batch: c.Batch, Replaces: c.Replacement != nil, Replacement: c.Replacement,
 	}
-	j.Input.Subtitles, j.Input.Written = c.Subtitles, c.Written
+	j.Input.Subtitles, j.Input.Written, j.Encoder = c.Subtitles, c.Written, c.Encoder
 	if c.Rule != "" {
 		if err := t.startRuleJob(j, m); err != nil {
 			return "", err
@@ -382,15 +387,19 @@ func (c AddJob) add(t *tx) (string, error) {
 		return "", err
 	}
 	jobs.put(t, j)
-	for i, n := range c.Tasks {
-		k := n.task(j, i, c.At)
-		k.Video = n.Kind == Convert && j.Input.Content.Kind == "video" && t.view().Level() >= DurableLevel
-		tasks.put(t, k)
-	}
+	t.addTasks(j, c.Tasks, c.At)
 	if begunEarly || slices.ContainsFunc(c.Tasks, NewTask.preparesAudio) {
 		t.openStage(j.ID)
 	}
 	return string(c.ID), nil
+}
+
+func (t *tx) addTasks(j *Job, all []NewTask, at time.Time) {
+	for i, n := range all {
+		k := n.task(j, i, at)
+		k.Video = n.Kind == Convert && j.Input.Content.Kind == "video" && t.view().Level() >= DurableLevel
+		tasks.put(t, k)
+	}
 }
 
 // reusableOutput returns the output of a finished job with this input and recipe, and that job. The output

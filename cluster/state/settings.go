@@ -48,6 +48,8 @@ type Settings struct {
 	Zones       ZoneSettings  `json:"zones,omitzero"`       // since OfflineLevel
 	Analysis    Analysis      `json:"analysis,omitzero"`    // since UnhashedLevel
 
+	SoftwarePlayback bool `json:"software_playback,omitempty"` // streams use no graphics card; since PreserveLevel
+
 	// Unsynced lists the nodes that have not yet reported, since Offline was turned off, that no upload
 	// waits there. It has their IDs between spaces. Since DurableLevel.
 	Unsynced string `json:"unsynced,omitempty"`
@@ -123,6 +125,9 @@ type SetSettings struct {
 }
 
 func (c SetSettings) level() int {
+	if c.Settings.SoftwarePlayback {
+		return PreserveLevel
+	}
 	if c.Settings.Analysis != (Analysis{}) {
 		return UnhashedLevel
 	}

@@ -29,6 +29,7 @@ const (
 	IdleNoFFmpeg IdleCode = "no_ffmpeg"
 	IdleEncoder  IdleCode = "encoder"
 	IdleVersion  IdleCode = "ffmpeg_version"
+	IdleCard     IdleCode = "card"
 	IdleFont     IdleCode = "font"
 	IdleDisk     IdleCode = "disk"
 	IdleMemory   IdleCode = "memory"
@@ -46,6 +47,7 @@ var idleTexts = map[IdleCode][2]string{
 	IdleEncoder:  {"its FFmpeg or its malla lacks something that this conversion needs", "Install a complete FFmpeg and the same malla on it."},
 	IdleVersion: {"its version of FFmpeg cannot share this film with the others",
 		"Install the same FFmpeg everywhere, choose H.264, or convert more films at once."},
+	IdleCard:     {"this film is encoded on a kind of graphics card that it does not have", "With the encoder auto, it helps with other films."},
 	IdleFont:     {"it lacks a font for these subtitles", "Install the same fonts everywhere."},
 	IdleDisk:     {"its disk has too little free space", "Free some space, or start it with a smaller --reserve."},
 	IdleMemory:   {"it has too little free memory", "Close other programs on it, or convert to a lower resolution."},

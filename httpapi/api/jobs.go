@@ -63,6 +63,9 @@ type Job struct {
 	Notes          []string        `json:"notes,omitempty"`         // what the output could not preserve from the input
 	Tasks          []Task          `json:"tasks,omitempty"`         // included only when a single job is requested
 
+	Encoder       string `json:"encoder,omitempty"`        // with the option encoder hardware or auto: that of a card, such as hevc_nvenc, or software
+	EncoderReason string `json:"encoder_reason,omitempty"` // why the job has started over with that encoder
+
 	FPS          float64 `json:"fps,omitzero"`                 // frames converted per second, by all nodes together, while the job runs
 	ExpectedSize int64   `json:"expected_size_bytes,omitzero"` // of the output, while the job runs, from the part that is converted
 	TimeSaved    float64 `json:"time_saved_seconds,omitzero"`  // by a completed job that ran on several nodes, against the fastest of them alone; an estimate

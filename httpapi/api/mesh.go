@@ -115,6 +115,8 @@ type NodeStatus struct {
 	NoFFmpeg bool `json:"no_ffmpeg,omitempty"` // it can neither convert nor accept uploads
 	Unjailed bool `json:"unjailed,omitempty"`  // FFmpeg is not sandboxed: it can open every file that the node can
 
+	HardwareEncoders []string `json:"hardware_encoders,omitempty"` // that have passed their tests on its graphics cards
+
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"` // expiry of its HTTPS certificate; set only if renewal is overdue
 
 	Since time.Time `json:"since,omitzero"` // when it entered this state, as seen by the responding node

@@ -46,6 +46,8 @@ type Settings struct {
 	OIDCAdmin     string `json:"oidc_admin" group:"provider" state:"-" help:"claim and value that make a user an administrator, such as groups=admins"`
 	OIDCSignup    string `json:"oidc_signup" group:"provider" choices:"open,approval,invite,closed" state:"Provider.Signup" help:"who can create an account with single sign-on: open, approval, invite or closed"`
 
+	SoftwarePlayback bool `json:"software_playback" group:"playback" choices:"false,true" help:"transcode for playback on the processor, even if a graphics card works: true or false"`
+
 	TMDBKey            string `json:"tmdb_key" group:"online" unit:"secret" state:"Online.TMDBKey" help:"your TMDB API key, to fetch descriptions and posters; it is never shown again; empty turns TMDB off"`
 	TMDBLanguage       string `json:"tmdb_language" group:"online" state:"Online.TMDBLanguage" help:"language and country for TMDB, such as es-MX; empty for English"`
 	MusicBrainzContact string `json:"musicbrainz_contact" group:"online" state:"Online.MusicBrainzContact" help:"your email address or website, to fetch missing album covers; empty turns MusicBrainz off"`

@@ -18,7 +18,7 @@ var helpGroups = []struct{ title, commands string }{
 	{"Account", "logout password second-factor sessions tokens apps usage"},
 	{"Mesh", "status health nodes zones settings users folders audit secret"},
 	{"Recovery", "check backup restore recover fsck"},
-	{"Other", "help completion version"},
+	{"Other", "doctor help completion version"},
 }
 
 const helpFooter = `

@@ -96,6 +96,7 @@ func jobFacts(j api.Job) [][]string {
 	for _, n := range j.IdleNodes {
 		add("Idle", n.String())
 	}
+	add("Encoder", j.Encoder)
 	add("Not split", j.Whole)
 	add("Redone", j.Redone)
 	if j.Reused {

@@ -61,6 +61,13 @@ func (l Presenter) writeLog(w *strings.Builder, j *state.Job) {
 	if !j.RetriedAt.IsZero() {
 		line("Retried", "%s", logTime(j.RetriedAt))
 	}
+	if wire.Encoder != "" {
+		line("Encoder", "%s", wire.Encoder)
+	}
+	for _, c := range j.EncoderChanges {
+		line("Changed", "%s, %s", logTime(c.At), changeText(c))
+		writeIndented(w, c.Log)
+	}
 	line("Cut", "%s", segmentsText(wire))
 	if wire.TimeSaved > 0 {
 		line("Saved", "about %s against the fastest node alone", seconds(wire.TimeSaved))

@@ -69,6 +69,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		Batch:        string(j.Batch),
 		Metric:       metricOf(j),
 	}
+	wire.Encoder, wire.EncoderReason = encoderOf(j)
 	for _, n := range j.NoteDetails {
 		if note.IsFlaw(n.Code) && !slices.Contains(wire.Flaws, n.Code) {
 			wire.Flaws = append(wire.Flaws, n.Code)
@@ -158,6 +159,20 @@ func (l Presenter) addForecast(wire *api.Job, j *state.Job, s *workSum) {
 		wire.FPS = api.Round2(f.fps())
 	}
 }
+
+// encoderOf returns the encoder of a job that allows graphics cards, and why it has left another.
+func encoderOf(j *state.Job) (name, reason string) {
+	if n := len(j.EncoderChanges); n > 0 {
+		reason = changeText(j.EncoderChanges[n-1])
+	}
+	fellBack := slices.ContainsFunc(j.NoteDetails, func(n state.Note) bool { return n.Code == note.HardwareFailed.With().Code })
+	if fellBack && j.Encoder != "" { // a video in one piece does that within its task
+		return "software", reason
+	}
+	return j.Encoder, reason
+}
+
+func changeText(c state.EncoderChange) string { return "it has left " + c.From + ": " + c.Reason }
 
 // metricOf returns the metric of a job's target quality or of its proof, or "".
 func metricOf(j *state.Job) string {

@@ -80,6 +80,7 @@ func ForUsers(n api.NodeStatus) api.NodeStatus {
 	return api.NodeStatus{
 		ID: n.ID, Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Draining: n.Draining, AsideUntil: n.AsideUntil, ClockOff: n.ClockOff, Since: n.Since,
 		Availability: n.Availability, Idle: n.Idle, Unreachable: n.Unreachable, NoNetwork: n.NoNetwork, Moved: n.Moved, NoFFmpeg: n.NoFFmpeg,
+		HardwareEncoders: n.HardwareEncoders,
 	}
 }
 

@@ -23,6 +23,7 @@ type Server struct {
 	NewJoinCode   func() joincode.Code                                             // may be nil
 	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // may be nil
 	Shrink        ShrinkFunc                                                       // may be nil
+	Cards         CardsFunc                                                        // may be nil
 	Backup        func(ctx context.Context, w io.Writer, files bool) error         // may be nil
 }
 
@@ -107,6 +108,18 @@ func (s *Server) Routes() []endpoint.Group {
 				Text:  "Pause or resume conversions on a node, or limit them to certain hours",
 				Takes: api.NodeChange{Paused: new(false), Hours: new("")},
 				Gives: api.Availability{},
+			},
+		},
+		{
+			Method: "GET",
+			Path:   "/nodes/:id/cards",
+			Right:  auth.Admin,
+			Scope:  auth.All,
+			Handle: s.handle(call.listCards),
+			Doc: doc{
+				ID:    "listCards",
+				Text:  "List the graphics cards of a node, with the results of their tests",
+				Gives: api.CardList{},
 			},
 		},
 		{

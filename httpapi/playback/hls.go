@@ -1,6 +1,7 @@
 package playback
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -78,21 +79,15 @@ func (c call) SendStream(item state.Media, part string, query url.Values, how en
 	if how.Only != nil {
 		burn = how.Only.Burn
 	}
+	version, open := c.streamVersion(source)
 	back := c.ReleaseView()
-	body, kind, err := c.Streams.Open(c.R().Context(), source, own, burn)
+	body, kind, err := open(c.R().Context(), source, own, burn)
 	back()
 	if err != nil {
 		return streamProblem(err)
 	}
 	leave()
 	defer body.Close()
-	version := source.Content.Blob.Ref.Short()
-	if source.Irregular { // it had other clips before
-		version += "i"
-	}
-	if s, ok := c.Streams.(interface{ Variant() string }); ok {
-		version += s.Variant()
-	}
 	if kind == playlistType {
 		m.authQuery.Set("v", version)
 		return c.sendPlaylist(body, part, &m)
@@ -105,6 +100,36 @@ func (c call) SendStream(item state.Media, part string, query url.Values, how en
 		h.Set("Cache-Control", "private, max-age=14400") // four hours
 	}
 	return c.serveBytes(m.Media, body, time.Time{}, m.how)
+}
+
+// variantStreams are [Streams] whose video clips may come from several encoders.
+type variantStreams interface {
+	Variant() string
+	Continue(variant string) string
+	OpenVariant(ctx context.Context, item state.Media, name, burn, variant string) (blobs.Reader, string, error)
+}
+
+// An opener is like [Streams.Open].
+type opener func(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error)
+
+// streamVersion returns what the addresses of a stream's parts have as v, and how to open those. A player keeps the encoder that it has begun with.
+func (c call) streamVersion(source state.Media) (string, opener) {
+	version := source.Content.Blob.Ref.Short()
+	if source.Irregular { // it had other clips before
+		version += "i"
+	}
+	s, varies := c.Streams.(variantStreams)
+	if !varies {
+		return version, c.Streams.Open
+	}
+
+	variant := s.Variant()
+	if begun, ok := strings.CutPrefix(c.Query("v"), version); ok {
+		variant = s.Continue(begun)
+	}
+	return version + variant, func(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error) {
+		return s.OpenVariant(ctx, item, name, burn, variant)
+	}
 }
 
 // sendPartType sends only the content type of a part.

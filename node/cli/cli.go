@@ -1,4 +1,4 @@
-// Package cli implements the commands that need a node's disk: serve, fsck, recover and restore.
+// Package cli implements the commands that need a node's machine: serve, doctor, fsck, recover and restore.
 // The commands that call a running node are in [malla/httpapi/cli], along with the exit codes and
 // progress output that all commands share.
 package cli
@@ -14,6 +14,7 @@ import (
 type Commands struct {
 	Serve   serveCmd    `cmd:"" help:"Run a node of the mesh."`
 	Demo    demoCmd     `cmd:"" help:"Try a temporary mesh: convert a film while you kill nodes."`
+	Doctor  doctorCmd   `cmd:"" help:"Test what this machine can convert, and how fast, also on graphics cards."`
 	Fsck    fsckCmd     `cmd:"" help:"Check the data directory of a stopped node."`
 	Recover recoverCmd  `cmd:"" help:"Recover a mesh from one node after a majority of nodes is permanently lost."`
 	Restore restoreCmd  `cmd:"" help:"Restore a backup as a new mesh."`

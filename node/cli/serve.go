@@ -51,6 +51,7 @@ type serveCmd struct {
 	Copies          int      `default:"3" env:"MALLA_COPIES" help:"Number of copies of each chunk, on different nodes. Initial value for a new mesh; change it later with malla settings."`
 	Ack             string   `default:"majority" enum:"majority,all" env:"MALLA_ACK" help:"Copies that must be on disk before the mesh acknowledges an upload: majority or all. With all, the mesh refuses uploads while fewer nodes than copies are running. Initial value for a new mesh; change it later with malla settings."`
 	Slots           int      `default:"-1" env:"MALLA_SLOTS" placeholder:"CORES" help:"Number of tasks that this node runs at once; 0 for none. Default: one for each core that it may use."`
+	CardSlots       int      `default:"2" env:"MALLA_CARD_SLOTS" help:"Number of conversions that each graphics card encodes at once. Playback gets one more. With 0, this node uses no card."`
 	AllowSleep      bool     `env:"MALLA_ALLOW_SLEEP" help:"Let this computer go to sleep while the node has work."`
 	Name            string   `env:"MALLA_NAME" help:"Name of the node, unique in the mesh. If empty, the host name, with a number if that is taken. A node with an empty data directory and the name of a stopped node replaces that node."`
 	Zone            string   `env:"MALLA_ZONE" help:"Location of the node, such as a building. The mesh puts copies into different zones."`
@@ -278,6 +279,10 @@ func (c serveCmd) config(version string) (node.Config, error) {
 	case c.Slots > 0:
 		cfg.Slots = c.Slots
 	}
+	if c.CardSlots < 0 {
+		return node.Config{}, fmt.Errorf("--card-slots %d: expected a number of conversions, or 0 to use no graphics card", c.CardSlots)
+	}
+	cfg.CardSlots = cmp.Or(c.CardSlots, -1)
 	cfg.Join, cfg.TrustedProxies, cfg.ConvertOnly = trimmed(c.Join), trimmed(c.TrustedProxies), c.ConvertOnly
 	cfg.Secret, cfg.NoStoreSecret = os.Getenv("MALLA_SECRET"), c.NoStoreSecret
 	os.Unsetenv("MALLA_SECRET") // hide it from child processes

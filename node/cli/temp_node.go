@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,6 +113,9 @@ func tempNodeConfig(data string) node.Config {
 	cfg.Data, cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise, cfg.DLNA = data, anyPort, anyPort, anyPort, "127.0.0.1", node.NoTelevisions
 	cfg.Copies, cfg.Reserve, cfg.ScrubEvery, cfg.Signup, cfg.Timing.Network = 1, 256<<20, -1, "closed", "local"
 	cfg.Logger, cfg.LocalFiles = slog.New(slog.DiscardHandler), filepath.Join(data, "local")
+	if slots, err := strconv.Atoi(os.Getenv("MALLA_CARD_SLOTS")); err == nil {
+		cfg.CardSlots = cmp.Or(slots, -1)
+	}
 	return cfg
 }
 

@@ -38,6 +38,7 @@ type Config struct {
 	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
 	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
 	OwnSlots func() int      // that of this node; nil if unknown
+	Cards    Cards           // nil if unknown
 	Threads  int             // that a preview may use
 
 	// Fits returns an error if there is no disk space for a temporary result of at least that size, and for its parts. It may be nil.
@@ -126,6 +127,7 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		Subtitles:   subtitles,
 		Written:     written,
 		Replacement: d.replacement,
+		Encoder:     d.plan.ChosenEncoder(),
 	})
 	if err != nil {
 		return state.Job{}, 0, err
@@ -154,7 +156,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		return nil, UserError(err)
 	}
 	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
-	d.tries = rule.Visual || ask.Replaces
+	d.tries, d.replaces = rule.Visual || ask.Replaces, rule.Replace || ask.Replaces
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
 	if early && (upload.Early == nil || !d.mayBeginEarly()) {
@@ -164,6 +166,9 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		d.receiver = p.cfg.OwnSlots()
 	}
 	if err := p.resolveOptions(ctx, item, d); err != nil {
+		return nil, err
+	}
+	if err := p.chooseEncoder(ctx, item, d); err != nil {
 		return nil, err
 	}
 	if err := p.fitEncoders(d); err != nil {

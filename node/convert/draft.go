@@ -11,6 +11,7 @@ import (
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/replace"
+	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/probe"
 )
@@ -35,9 +36,12 @@ type draft struct {
 	name      string // of the output; may be empty
 	oneOfMany bool   // see [state.Conversion]
 	tries     bool   // samples show first whether the result could replace the input
+	replaces  bool   // it may
 	estimate  bool   // only samples are encoded
 	dry       bool   // it is only shown
 	hurried   bool   // and so not worth the wait for an index
+
+	keepsIndex bool // the job exists, and its input can get no other index
 }
 
 // newDraft validates a conversion request. Its errors come from packages spec, plan and replace.
@@ -87,17 +91,14 @@ func (d *draft) describe(item state.Media) error {
 func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) error {
 	class := d.plan.CostClass()
 	rate := p.rate(class)
-	var slots []int
-	if p.cfg.Slots != nil {
-		slots = p.cfg.Slots()
-	}
+	slots := p.slotsFor(d)
 	splitter := d.plan.Splitter(rate, slots)
 	if d.oneOfMany {
 		splitter = splitter.OneOfMany()
 	}
 	d.whole = cmp.Or(splitter.WhyUnsplit(), d.whole, splitter.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
 	if d.whole == "" && d.plan.Format.Kind == media.Video && !(d.hurried && isSlowToIndex(item)) {
-		x, err := p.cfg.Inputs.SegmentIndex(ctx, item)
+		x, err := p.segmentIndex(ctx, item, d)
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -113,6 +114,14 @@ func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) e
 	}
 	d.tasks = []state.NewTask{d.task(state.Convert, class, d.plan.Cost(rate))}
 	return nil
+}
+
+// segmentIndex returns the index with which the tasks of a conversion will read its input.
+func (p *Planner) segmentIndex(ctx context.Context, item *state.Media, d *draft) (media.Index, error) {
+	if d.keepsIndex {
+		return p.cfg.Inputs.StoredSegmentIndex(ctx, item)
+	}
+	return p.cfg.Inputs.SegmentIndex(ctx, item)
 }
 
 // splitIntoSegments creates a task for each segment, or sets d.whole to the reason for not splitting.
@@ -168,14 +177,22 @@ func (d *draft) prepareAudio(cost, rate float64, slots []int) float64 {
 }
 
 func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewTask {
-	return state.NewTask{ID: state.TaskID(rand.Text()), Kind: kind, Cost: cost, Class: class, Needs: d.needs}
+	k := state.NewTask{ID: state.TaskID(rand.Text()), Kind: kind, Cost: cost, Class: class, Needs: d.needs}
+	if !encodesVideo(kind) {
+		k.Needs &^= ffmpeg.CardBits()
+	}
+	return k
+}
+
+func encodesVideo(kind state.TaskKind) bool {
+	return kind != state.Audio && kind != state.Assembly && kind != state.Estimate && !kind.PreparesAudio()
 }
 
 // estimateMemory sets the memory of the tasks that encode video.
 func (d *draft) estimateMemory() {
 	bytes := d.plan.TaskMemory()
 	for i, k := range d.tasks {
-		if k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Estimate && !k.Kind.PreparesAudio() {
+		if encodesVideo(k.Kind) {
 			d.tasks[i].Memory = bytes
 		}
 	}

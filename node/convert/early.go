@@ -11,7 +11,7 @@ var errAwaitsUpload = state.Errorf(state.Conflict, "this conversion needs the wh
 // mayBeginEarly reports whether the segments of a conversion need no more of the input than their own frames.
 func (d *draft) mayBeginEarly() bool {
 	p := d.plan
-	if d.replacement != nil { // its samples are from all of the film
+	if d.replacement != nil || p.AllowsCard() { // its samples are from all of the film, or its tasks may be replaced
 		return false
 	}
 	return !d.estimate && p.Survey().BarSamples() == nil && !p.SearchesCRF() && !p.SharesBits() && !p.Video.BurnsEmbeddedText() && !p.Windowed(media.Index{}) &&

@@ -16,11 +16,7 @@ func (p *Planner) fitEncoders(d *draft) error {
 		return nil
 	}
 	nodes := p.cfg.Encoders()
-	complete := ffmpeg.MissingEncoders(d.needs, nodes) == ""
-	if d.plan.UsesHardware() && (!complete || len(nodes) == 0) {
-		return state.InvalidField("options.encoder", "no node of this mesh has a hardware encoder for this codec: omit this option")
-	}
-	if complete {
+	if ffmpeg.MissingEncoders(d.needs, nodes) == "" {
 		return nil
 	}
 	needs, notes := d.plan.Needs().LeastBits(nodes)

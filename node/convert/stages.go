@@ -88,7 +88,7 @@ func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []pla
 	var x media.Index
 	var all media.Segment
 	if d.whole == "" && !(d.hurried && isSlowToIndex(item)) {
-		x, all = d.plan.Sampler().Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
+		x, all = d.plan.Sampler().Cuttable(func() (media.Index, error) { return p.segmentIndex(ctx, item, &d) })
 	}
 	return d.plan.Sampler().Samples(x, all, p.rate(d.plan.CostClass()))
 }
@@ -124,10 +124,7 @@ func (p *Planner) planEstimate(d *draft, samples []plan.Sample) {
 
 // usableSlots returns how many slots of how many machines can work on a conversion. Both are 0 if that is unknown.
 func (p *Planner) usableSlots(d *draft) (slots, machines int) {
-	if p.cfg.Slots == nil || d.plan.UsesHardware() {
-		return 0, 0
-	}
-	for _, n := range p.cfg.Slots() {
+	for _, n := range p.slotsFor(d) {
 		if d.whole == "" {
 			slots, machines = slots+n, machines+1
 		}

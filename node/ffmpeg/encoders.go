@@ -12,6 +12,12 @@ import (
 // codec.
 func AnyHardware(codec string) string { return codec + "_hardware" }
 
+// TenBitHardware is like [AnyHardware] for an encoder that has passed its test with 10 bits.
+func TenBitHardware(codec string) string { return codec + "_hardware_10" }
+
+// TestingCards is the pseudo encoder of a node whose cards may pass their first test soon.
+const TestingCards = "cards=testing"
+
 // EncoderBits packs encoder names into a bit set for gossip. Encoders that malla does not use are
 // ignored.
 func EncoderBits(names []string) uint64 {
@@ -27,29 +33,45 @@ func EncoderBits(names []string) uint64 {
 // CardBits returns the bits of [EncoderBits] that stand for hardware encoders.
 var CardBits = sync.OnceValue(func() uint64 {
 	return EncoderBits(slices.DeleteFunc(slices.Clone(encoderTable), func(name string) bool {
-		_, chip := hardwareNamed(name)
-		return !chip && !strings.HasSuffix(name, AnyHardware(""))
+		return !isHardware(name) && !strings.Contains(name, AnyHardware(""))
 	}))
 })
+
+// vendorBits returns the [EncoderBits] of each of the vendors.
+var vendorBits = sync.OnceValue(func() (all []uint64) {
+	for _, v := range vendors {
+		bits := uint64(0)
+		for _, h := range v.encoders() {
+			bits |= EncoderBits([]string{h.Name})
+		}
+		all = append(all, bits)
+	}
+	return all
+})
+
+// HardwareIn returns the hardware encoders in a set of [EncoderBits].
+func HardwareIn(set uint64) (names []string) {
+	for _, h := range hardwareEncoders {
+		if set&EncoderBits([]string{h.Name}) != 0 {
+			names = append(names, h.Name)
+		}
+	}
+	return names
+}
 
 // Encoders returns the software encoders of this node's ffmpeg that malla uses, and the hardware
 // encoders that were found to work.
 func (r *Runner) Encoders() []string {
 	var names []string
 	for _, name := range encoderTable {
-		if _, chip := hardwareNamed(name); !chip && r.tools.Has(name) && (name != OpenH264 || r.tools.usesOpenH264()) {
+		if !isHardware(name) && r.tools.Has(name) && (name != OpenH264 || r.tools.usesOpenH264()) {
 			names = append(names, name)
 		}
 	}
 	if r.tools.Has(libx264) || r.tools.Has(OpenH264) {
 		names = append(names, SoftwareH264)
 	}
-	for _, h := range r.Hardware().working() {
-		if family := AnyHardware(h.Codec); !slices.Contains(names, family) {
-			names = append(names, family)
-		}
-		names = append(names, h.Name)
-	}
+	names = append(names, r.hardware.encoderNames()...)
 	return append(names, AudioByTrack, ExactPicture, Preserves)
 }
 
@@ -94,7 +116,7 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		if needs&^best&(1<<i) == 0 {
 			continue
 		}
-		if codec, ok := strings.CutSuffix(name, AnyHardware("")); ok {
+		if codec, _, _ := strings.Cut(name, "_"); CardBits()&(1<<i) != 0 {
 			return "No available node has a hardware encoder for " + codec + ". Start such a node, or convert in software."
 		}
 		if hint, ok := metricHints[Metric(name)]; ok {
@@ -122,7 +144,7 @@ var encoderTable = []string{
 	Chromaprint, OpenH264, SoftwareH264,
 	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack, ExactPicture,
 	"ac3", "eac3", string(XPSNR), string(VMAF), "av1_hardware", "av1_nvenc", "av1_qsv", "av1_vaapi", "av1_amf",
-	Preserves,
+	Preserves, "hevc_hardware_10", "vp9_hardware_10", "av1_hardware_10", TestingCards,
 }
 
 // Chromaprint is the muxer that makes audio fingerprints. Many builds of FFmpeg lack it. It is listed

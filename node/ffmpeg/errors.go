@@ -34,6 +34,8 @@ const (
 	Starved       Kind = "starved"        // a segment's input lacks bytes that it needs
 	Mismatch      Kind = "mismatch"       // joined segments do not match the original
 	WrongPictures Kind = "wrong_pictures" // a segment does not look like its input
+	CardFailed    Kind = "card_failed"    // a graphics card cannot encode the video
+	Padded        Kind = "padded"         // it would change its size
 	Busy          Kind = "busy"           // temporary problem of this node, not of the file
 	Unexpected    Kind = "failed"         // none of the above
 )
@@ -69,6 +71,7 @@ type Error struct {
 	exhausting bool
 	Unstarted  bool // FFmpeg ended before it read its input
 	Unknown    bool // of [NotMedia]: the container can be read, but FFmpeg recognises no video or audio in it
+	Cause      Kind // of [CardFailed]
 }
 
 func (e *Error) Error() string { return e.Msg }

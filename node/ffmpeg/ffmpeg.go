@@ -42,6 +42,7 @@ type Config struct {
 	Policy  Policy
 
 	LowPriority bool // conversions give way to the other programs on this machine
+	CardSlots   int  // conversions that each card encodes at once; 0: [DefaultCardSlots]
 
 	// Pieces is the absolute path of the folder into which a spliced file is split to probe or read it. Empty: that of the file.
 	Pieces string
@@ -88,7 +89,7 @@ type Runner struct {
 	pieces   string                                        // see [Config].Pieces
 	policy   atomic.Pointer[Policy]
 
-	hardware Hardware
+	hardware *Hardware
 }
 
 // New locates the tools, queries their capabilities and returns a Runner. It blocks for a fraction
@@ -104,7 +105,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve, pieces: cfg.Pieces}
-	r.hardware.tools, r.hardware.log = r.tools, r.log
+	r.hardware = newHardware(r, newCardSlots(cmp.Or(cfg.CardSlots, DefaultCardSlots)))
 	r.encoding = r.tools.launch()
 	r.encoding.lowPriority = cfg.LowPriority
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {

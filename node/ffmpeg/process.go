@@ -31,6 +31,12 @@ var (
 	errStall = errors.New("made no progress for too long")
 )
 
+// errStuck means that a child has not ended although it was killed, as in the driver of a card that hangs.
+var errStuck = errors.New("cannot be killed")
+
+// stuckAfter is how long such a child is waited for.
+const stuckAfter = 10 * time.Second
+
 // errStart begins the error of a child that never ran.
 var errStart = errors.New("start")
 
@@ -76,7 +82,7 @@ type outcome struct {
 
 // runChild runs a child until it exits. A bad exit status is not an error. The error is the
 // context's, errWall or errStall after a timeout, the error from stdout's Write, or that of a
-// failed start. No process is left when runChild returns.
+// failed start. No process is left when runChild returns, unless the driver of a card does not release it.
 func runChild(ctx context.Context, c child) (outcome, error) {
 	if err := ctx.Err(); err != nil {
 		return outcome{}, err
@@ -91,6 +97,9 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	cmd := exec.CommandContext(limited, c.path, c.args...)
 	cmd.Dir = cmp.Or(c.dir, "/")
 	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C", svtQuiet}, c.env...)
+	if c.usesGPU {
+		cmd.Env = append(cmd.Env, driverEnv()...)
+	}
 	if c.own && c.dir != "" {
 		cmd.Env = append(cmd.Env, "FONTCONFIG_FILE="+filepath.Join(c.dir, FontConfigFile))
 	}
@@ -115,12 +124,12 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 		})
 	}
 	begin := time.Now()
-	err := onOneThread(cmd, c, started)
+	err := onOneThread(limited, cmd, c, started)
 	res := outcome{stderr: tail.String(), wall: time.Since(begin)}
 	why := context.Cause(limited)
 	stop(nil)
 	watching.Wait()
-	if cmd.ProcessState == nil && why != nil {
+	if errors.Is(err, errStuck) || (cmd.ProcessState == nil && why != nil) {
 		return res, why
 	}
 	if cmd.ProcessState == nil {
@@ -140,7 +149,7 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 // onOneThread starts the child and waits for it on a thread that lives as
 // long as the child does: Linux kills a child with Pdeathsig when the thread
 // that started it ends, not the process (golang/go#27505).
-func onOneThread(cmd *exec.Cmd, c child, started func(pid int)) error {
+func onOneThread(ctx context.Context, cmd *exec.Cmd, c child, started func(pid int)) error {
 	begun, ended := make(chan error, 1), make(chan error, 1)
 	run := func() {
 		err := cmd.Start()
@@ -164,7 +173,25 @@ func onOneThread(cmd *exec.Cmd, c child, started func(pid int)) error {
 		return err
 	}
 	started(cmd.Process.Pid) // from this goroutine, because a sandboxed thread may not set limits
+	if c.usesGPU {
+		return waitUnlessStuck(ctx, ended)
+	}
 	return <-ended
+}
+
+// waitUnlessStuck returns what ended receives, or errStuck if that takes too long after the end of ctx.
+func waitUnlessStuck(ctx context.Context, ended <-chan error) error {
+	select {
+	case err := <-ended:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-ended:
+		return err
+	case <-time.After(stuckAfter):
+		return errStuck
+	}
 }
 
 // watch stops the child if neither alive nor its I/O counter changes for the stall time. I/O counts

@@ -44,7 +44,7 @@ type Invocation struct {
 	Spent          time.Duration // wall time used by earlier children of this conversion
 	MaxBytes       int64
 	MaxSeconds     float64
-	UsesGPU        bool // it uses graphics cards
+	Card           CardUse // zero: it sees no graphics card
 
 	Feeder []string  // see [runFed]
 	Stderr io.Writer // may be nil
@@ -122,6 +122,9 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		FileBytes: uint64(m.MaxBytes) + headroom,
 		urgency:   m.urgency,
 	}
+	if !m.Card.IsZero() {
+		limits.stall = cardStall(limits.stall, m.urgency)
+	}
 	run := func(c child) (outcome, error) {
 		if m.stream != nil {
 			return runStreamed(ctx, m.stream, c)
@@ -152,7 +155,7 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		dir:     m.Dir,
 		own:     true,
 		reads:   m.Inputs,
-		usesGPU: m.UsesGPU,
+		usesGPU: !m.Card.IsZero(),
 		stdout:  stdout,
 		stderr:  stderrs,
 		alive:   alive,
@@ -165,6 +168,9 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 	}
 	if res.ok {
 		said.stderr = unusedStreamLines.ReplaceAllString(said.stderr, "")
+	}
+	if res.ok && !m.Card.IsZero() {
+		said.stderr = withoutDriverLines(said.stderr)
 	}
 	report := Result{
 		OutTime:    reader.last.OutTime,
@@ -186,6 +192,14 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		err = unwritten(said.stderr, report.Log)
 	}
 	return report, res.stderr, err
+}
+
+// cardStall returns how long a run on a card may make no progress, for the usual limit. The processor can take over from a card that hangs.
+func cardStall(usual time.Duration, u Urgency) time.Duration {
+	if u == Watched {
+		return usual / 8
+	}
+	return usual / 2
 }
 
 var lastWriteFailed = regexp.MustCompile(`(?m)(Error writing trailer|Error closing file|av_interleaved_write_frame|Error muxing a packet).*: ` +
@@ -321,8 +335,8 @@ func (l Limits) addressSpace(m Invocation) uint64 {
 	switch {
 	case l.Memory != 0:
 		return l.Memory
-	case m.UsesGPU:
-		return hardwareMemory
+	case !m.Card.IsZero():
+		return driverMemory
 	}
 	return max(l.memoryFor(m.Threads)+pixelMemory*uint64(max(0, m.film.Width*m.film.Height-fullHD))+m.Reserved, 2*m.Peak)
 }

@@ -26,10 +26,10 @@ func (c child) runSandboxed(run func()) error {
 // guess a protocol. Those after -i or -attach are inputs; the rest are outputs.
 func (c child) sandboxRules() sandbox.Cell {
 	cell := sandbox.Cell{Programs: programPaths(c.path), Read: slices.Clone(c.reads), Cards: c.usesGPU} // a feeder shares reads
-	cell.CUDA = c.usesGPU && slices.ContainsFunc(c.args, func(arg string) bool {
-		h, _ := hardwareNamed(arg)
-		return h.vendor == nvenc
-	})
+	if c.usesGPU {
+		cell.Programs = append(cell.Programs, driverFolders()...)
+		cell.CUDA = slices.ContainsFunc(c.args, func(arg string) bool { return arg == cuda.hwaccel || strings.HasSuffix(arg, "_"+nvenc.suffix) })
+	}
 	switch {
 	case c.own:
 		cell.Own = c.dir

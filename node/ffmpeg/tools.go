@@ -32,6 +32,8 @@ type Tools struct {
 
 	KeepPriority bool // the programs run at this process's CPU priority instead of a lower one, for tests
 
+	Root string // for tests: a folder that stands for the root of a Linux system with graphics cards
+
 	dialect dialect
 }
 

@@ -43,6 +43,7 @@ type Config struct {
 	Threads int
 	Scratch string                          // emptied at start
 	Load    func(context.Context) wire.Load // without its Line
+	Cards   func() []api.Card               // may be nil
 	Reserve func(bytes int64) error         // fails if the disk lacks the space
 	Ended   func(ok bool, took time.Duration, in, out int64)
 

@@ -9,11 +9,14 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"reflect"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/node/ffmpeg"
 	"malla/node/helper/wire"
 )
 
@@ -73,12 +76,18 @@ const (
 // sendStatus reports the load and the progress until that fails.
 func (h *Helper) sendStatus(ctx context.Context, s *session) error {
 	var news wire.News
+	var told []api.Card
 	for first := true; ; first = false {
 		if err := h.measureLine(ctx, s, news.Busy); err != nil {
 			return err
 		}
 		started := h.runs.changed()
 		status := wire.Status{Load: h.load(ctx), Progress: h.runs.progress()}
+		if h.cfg.Cards != nil {
+			if cards := h.cfg.Cards(); !reflect.DeepEqual(cards, told) {
+				status.Cards, told = cards, cards
+			}
+		}
 		news = wire.News{}
 		if err := s.call(ctx, "POST", "/status", status, &news); err != nil {
 			return err
@@ -95,6 +104,9 @@ func (h *Helper) sendStatus(ctx context.Context, s *session) error {
 		pause := idleStatusEvery
 		if news.Busy {
 			pause = waitStatusEvery
+		}
+		if status.Load.Encoders&ffmpeg.EncoderBits([]string{ffmpeg.TestingCards}) != 0 { // requests may wait for the result
+			pause = busyStatusEvery
 		}
 		if len(status.Progress) > 0 {
 			pause, started = busyStatusEvery, nil

@@ -142,6 +142,15 @@ func (p *Prober) SegmentIndex(ctx context.Context, item *state.Media) (media.Ind
 	return x.ForSegments(media.Container(item.Content.Container)), err
 }
 
+// StoredSegmentIndex is like [Prober.SegmentIndex], but makes none. Without one, it returns the zero Index.
+func (p *Prober) StoredSegmentIndex(ctx context.Context, item *state.Media) (media.Index, error) {
+	if item.Content.Index.Ref.IsZero() {
+		return media.Index{}, nil
+	}
+	x, err := p.readIndex(ctx, item)
+	return x.ForSegments(media.Container(item.Content.Container)), err
+}
+
 func (p *Prober) readIndex(ctx context.Context, item *state.Media) (media.Index, error) {
 	r, err := p.cfg.Blobs.Open(ctx, item.Content.Index.Ref)
 	if err != nil {

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -47,6 +48,22 @@ func readFragments(r io.Reader) (t track, err error) {
 	}
 	t.header.Samples = nil
 	return t, err
+}
+
+// repeatParameterSets puts the parameter sets of an H.264 track into its first frame, so that it also plays after the init segment of another encoder.
+func (t *track) repeatParameterSets() {
+	const lengthBytes, delimiter = 4, 9
+	_, sets := t.header.ParameterSets()
+	first, at := &t.samples[0], 0
+	if len(first.Data) > lengthBytes && first.Data[lengthBytes]&0x1f == delimiter { // which must stay the first unit
+		at = min(len(first.Data), lengthBytes+int(binary.BigEndian.Uint32(first.Data)))
+	}
+	var units []byte
+	for _, set := range sets {
+		units = append(binary.BigEndian.AppendUint32(units, uint32(len(set))), set...)
+	}
+	first.Data = slices.Concat(first.Data[:at], units, first.Data[at:])
+	first.Size = uint32(len(first.Data))
 }
 
 // reordering sets how much earlier than its presentation a copied frame may be decoded:

@@ -24,8 +24,9 @@ var songTracks = map[transcode.FrameFormat]string{transcode.MP3Frames: "m", tran
 const indexPart = "index"
 
 var (
-	ofStream   = regexp.MustCompile(`^(?:master\.m3u8|chapters\.vtt|index|rough|refit-\d{1,9})$`)
-	ofTrack    = regexp.MustCompile(`^(copy|v[1-9]\d{1,3}(?:s\d{1,3})?o?|a\d{1,3}[sd]?)(?:\.(m3u8)|/(init\.mp4)|/(0|[1-9]\d{0,5})\.(m4s))$`)
+	ofStream = regexp.MustCompile(`^(?:master\.m3u8|chapters\.vtt|index|rough|refit-\d{1,9})$`)
+	ofTrack  = regexp.MustCompile(`^(copy|v[1-9]\d{1,3}(?:s\d{1,3})?(?:o|` + cardPattern + `)?|a\d{1,3}[sd]?)` +
+		`(?:\.(m3u8)|/(init\.mp4)|/(0|[1-9]\d{0,5})\.(m4s))$`)
 	ofSong     = regexp.MustCompile(`^([mco][1-9]\d{1,2}i?)/(0|[1-9]\d{0,5})\.(mp3|opus|aac)$`)
 	ofCaptions = regexp.MustCompile(`^(s\d{1,3})[./](m3u8|captions\.vtt)$`)
 )

@@ -32,7 +32,7 @@ func (s *Streams) SingleFile(ctx context.Context, item state.Media) (blobs.Reade
 	if err != nil {
 		return nil, "", err
 	}
-	w := tsReader{tsSource: tsSource{ctx: ctx, streams: s, item: item, plan: &p}, clip: -1}
+	w := tsReader{tsSource: tsSource{ctx: ctx, streams: s, item: item, plan: &p, variant: s.Variant()}, clip: -1}
 	if all := p.audioTracks(); len(all) > 0 {
 		w.sound, w.soundName = &all[0], audioName(all[0])
 	}

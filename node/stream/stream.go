@@ -68,6 +68,8 @@ type Config struct {
 
 	Encoders func() map[string]uint64 // returns the encoder bit set of each maker; nil: all have libx264
 
+	Cards func() map[string]ffmpeg.CardGroup // returns the makers that should encode clips on a graphics card; may be nil
+
 	Scratch string       // directory for temporary files; emptied at start
 	Shelf   string       // cache directory
 	Keep    int64        // cache size limit in bytes
@@ -150,7 +152,8 @@ func New(cfg Config) (*Streams, error) {
 	s.writer = &s.plans
 	if cfg.FFmpeg != nil {
 		s.maker = &makers{
-			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads},
+			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads,
+				UsesCard: func() bool { return s.cards()[cfg.Node] != 0 }},
 			audio: &audioMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Scratch: cfg.Scratch},
 			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Recall: cfg.Recall, Plan: s.plans.of, Scratch: cfg.Scratch},
 			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch},
@@ -214,11 +217,17 @@ func (s *Streams) InProgress() int { return s.jobs.inProgress() }
 // A *state.Error is meant for users, except that the kind state.Internal means that nodes tried to
 // make the part and failed. [errors.ErrUnsupported] means that no node can make it.
 func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error) {
+	return s.OpenVariant(ctx, item, name, burn, s.Variant())
+}
+
+// OpenVariant is like [Streams.Open] for a viewer who has begun with a variant. That comes from [Streams.Variant] or [Streams.Continue].
+func (s *Streams) OpenVariant(ctx context.Context, item state.Media, name, burn, variant string) (blobs.Reader, string, error) {
 	if ofTS.MatchString(name) {
-		return s.openTS(ctx, item, name)
+		return s.openTS(ctx, item, name, variant)
 	}
 	p, ok := parse(name)
-	if !ok || name == indexPart || name == roughPart || isRemux(name) || p.isSong() || p.usesOpenH264() {
+	public, _ := splitVariant(p.track)
+	if !ok || name == indexPart || name == roughPart || isRemux(name) || p.isSong() || public != p.track {
 		return nil, "", errNoPart
 	}
 	if p.isPlaylist() {
@@ -229,7 +238,7 @@ func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string)
 		return inMemory{bytes.NewReader(text)}, p.kind(), err
 	}
 	if p.isEncodedVideo() {
-		p.track += s.Variant()
+		p.track += variant
 		name = p.String()
 	}
 	body, err := s.obtain(ctx, item, name, false)
@@ -305,11 +314,7 @@ func (s *Streams) nodesFor(item state.Media, name string) []string {
 		name = part{track: strings.TrimSuffix(p.track, introMark), file: p.file}.String()
 	}
 	place := blobs.RefOf([]byte(item.Content.Blob.Ref.String() + " " + runKey(name)))
-	makers := s.makersOf(name)
-	if s.cfg.Nearest != nil {
-		makers = s.cfg.Nearest(item, makers)
-	}
-	for _, h := range blobs.Place(place, makers, 1) {
+	for _, h := range blobs.Place(place, s.makersOf(item, name), 1) {
 		all = append(all, h.ID)
 	}
 	if item.Source != "" && readsAcrossFile(name) { // the node that serves the file needs no copy

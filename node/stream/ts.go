@@ -30,14 +30,14 @@ const (
 )
 
 // openTS is [Streams.Open] for a name that matches ofTS.
-func (s *Streams) openTS(ctx context.Context, item state.Media, name string) (blobs.Reader, string, error) {
+func (s *Streams) openTS(ctx context.Context, item state.Media, name, variant string) (blobs.Reader, string, error) {
 	p, err := s.plans.of(ctx, item)
 	if err != nil {
 		return nil, "", err
 	}
 	found := ofTS.FindStringSubmatch(name)
 	rendition, video, audio, clip := found[1], found[2], found[3], found[4]
-	from := tsSource{ctx: ctx, streams: s, item: item, plan: &p, surround: part{track: audio}.surround()}
+	from := tsSource{ctx: ctx, streams: s, item: item, plan: &p, variant: variant, surround: part{track: audio}.surround()}
 	sound, heard := p.audioTrack(audio)
 	if heard {
 		from.sound, from.soundName = &sound, audio
@@ -78,6 +78,7 @@ type tsSource struct {
 	item    state.Media
 	plan    *plan
 	quality quality
+	variant string
 
 	sound     *media.Stream // nil: there is none
 	soundName string
@@ -208,7 +209,7 @@ func (w *tsSource) samples(p part) ([]mp4.FullSample, error) {
 }
 
 func (w *tsSource) open(p part) (track, error) {
-	body, _, err := w.streams.Open(w.ctx, w.item, p.String(), "")
+	body, _, err := w.streams.OpenVariant(w.ctx, w.item, p.String(), "", w.variant)
 	if err != nil {
 		return track{}, err
 	}

@@ -23,6 +23,8 @@ type videoMaker struct {
 	Plan    func(context.Context, state.Media) (plan, error)
 	Scratch string // directory for temporary files
 	Threads int    // of one ffmpeg
+
+	UsesCard func() bool // reports whether this node may encode on its graphics card; nil: no
 }
 
 // ClipEncoder makes video clips with FFmpeg.
@@ -38,12 +40,14 @@ func (m *videoMaker) make(ctx context.Context, item state.Media, part string, ke
 		return err
 	}
 	name, file, _ := strings.Cut(part, "/")
-	public, openH264 := strings.CutSuffix(name, openH264Mark)
+	public, variant := splitVariant(name)
 	q, ok := p.quality(public)
 	if !ok {
 		return errNoPart
 	}
-	q.name, q.view.OpenH264 = name, openH264
+	q.name, q.view.OpenH264 = name, variant == openH264Mark
+	q.view.Card = cardOf(variant)
+	q.view.InSoftware = m.UsesCard == nil || !m.UsesCard()
 	if file == "init.mp4" {
 		made, err := m.run(ctx, &p, media.Segment{To: 1}, q.view)
 		if errors.Is(err, ffmpeg.ErrDamaged) {
@@ -61,6 +65,9 @@ func (m *videoMaker) make(ctx context.Context, item state.Media, part string, ke
 	made, err := m.run(ctx, &p, p.film[n], q.view)
 	if err != nil {
 		return err
+	}
+	if cardOf(variant) != 0 { // if the card fails, software makes the next clip
+		made.repeatParameterSets()
 	}
 	var due []int64
 	if p.index.Rough && q.name == copyName {

@@ -82,6 +82,9 @@ func (b *Board) SetJob(f *File, job api.Job, now time.Time) {
 	if job.Redone != old.Redone && job.Redone != "" {
 		b.events = append(b.events, "Starting "+f.name+" again: "+job.Redone)
 	}
+	if job.EncoderReason != old.EncoderReason && old.Progress > 0 {
+		b.events = append(b.events, "Starting "+f.name+" again with "+job.Encoder+", as "+job.EncoderReason+".")
+	}
 	for _, task := range NewAttempts(old, job) {
 		if len(task.Attempts) > 0 && task.State != "waiting" {
 			b.events = append(b.events, Takeover(task, b.taskName(f, task))+".")

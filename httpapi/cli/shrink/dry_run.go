@@ -56,6 +56,9 @@ func (s *Shrinker) predict(ctx context.Context, films []*film) error {
 	if s.noFFmpeg {
 		return exit.Usage("--dry-run needs FFmpeg on this machine: install it")
 	}
+	if s.recipe.allowsCard {
+		fmt.Fprintln(s.opts.Output.Stderr, "The estimates are those of the processor. A graphics card is usually faster, and saves less.")
+	}
 	models := modelsOf(films, mostMeasured)
 	estimates := s.measure(ctx, slices.DeleteFunc(slices.Clone(films), func(f *film) bool { return models[f] != f }))
 	if ctx.Err() != nil {

@@ -28,6 +28,7 @@ type recipe struct {
 	minSaving *int
 
 	numbersTracks bool // it names tracks by their number
+	allowsCard    bool
 }
 
 func newRecipe(opts Options) (recipe, error) {
@@ -37,6 +38,7 @@ func newRecipe(opts Options) (recipe, error) {
 		return r, exit.WithCode(exit.BadUsage, err)
 	}
 	r.numbersTracks = own.DropTracks != "" && own.DropTracks != spec.DropCommentary
+	r.allowsCard = own.AllowsCard()
 	for _, format := range []string{"mkv", "mp4", "mov"} {
 		if request, err := parse(opts, format); err == nil {
 			r.requests[format] = request

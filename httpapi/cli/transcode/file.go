@@ -160,6 +160,9 @@ func (f *conversion) finish(ctx context.Context, id string) (job api.Job, err er
 		if job.Waiting != "" {
 			f.report.noticeOnce("Waiting. " + job.Waiting)
 		}
+		if f.tip.isDue(ctx, Mesh{Client: f.client, Temporary: f.alone}, job, time.Now()) {
+			f.report.notice(api.CardTip)
+		}
 
 		err = f.checkSource(ctx)
 		if job.InputSHA256 != f.source.SHA256 {

@@ -55,6 +55,7 @@ type Transcoder struct {
 	records *recordStore
 	uploads *local.Uploads // nil without [Options.StateDir]
 	report  *reporter
+	tip     *cardTip
 	dry     bool
 
 	client  *api.Client
@@ -104,6 +105,7 @@ func newTranscoder(plan *Plan, opts Options) *Transcoder {
 		finder:  &subtitleFinder{extensions: opts.Conversions.Extensions},
 		records: &recordStore{local.RecordsIn(opts.StateDir, "transcoded")},
 		report:  newReporter(opts.Output, plan),
+		tip:     newCardTip(opts.StateDir),
 		sending: semaphore.NewWeighted(uploadLanes),
 		company: semaphore.NewWeighted(mostFiles),
 	}

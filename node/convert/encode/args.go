@@ -43,9 +43,9 @@ func inputArgs(args []string, a attempt) []string {
 		args = append(args, "-fflags", "+genpts")
 	}
 	args = append(args, a.keepUnlabelledArgs()...)
-	args = append(args, a.hwEncoder.DeviceArgs()...)
 	args = append(args, "-threads", strconv.Itoa(min(threadsToFill(a.Threads), ffmpeg.MaxDecoderThreads)))
 	args = append(args, seekArgs(a)...)
+	args = append(args, a.card.InputArgs(a.plan.Video.Source)...)
 	args = append(args, a.GuardArgs()...)
 	return append(args, "-i", a.Source())
 }

@@ -252,7 +252,7 @@ func lastPassArgs(a attempt) ([]string, error) {
 // hardwareCall is [convertArgs] on a node with a hardware encoder.
 func hardwareCall(p Task, h ffmpeg.HardwareEncoder) ([]string, error) {
 	a := newAttempt(p)
-	a.hwEncoder = h
+	a.card.HardwareEncoder = h
 	return lastPassArgs(a)
 }
 

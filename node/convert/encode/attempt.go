@@ -22,10 +22,10 @@ type attempt struct {
 	plan   plan.Plan
 	tracks plan.Tracks // those of the plan that this attempt writes
 
-	skipVideo bool                   // write everything but the video; see [Encoder.Audio]
-	bare      bool                   // leave out subtitles, fonts and the cover, in case one of them is damaged
-	sample    bool                   // the output need not have the requested size
-	hwEncoder ffmpeg.HardwareEncoder // zero: encode in software
+	skipVideo bool           // write everything but the video; see [Encoder.Audio]
+	bare      bool           // leave out subtitles, fonts and the cover, in case one of them is damaged
+	sample    bool           // the output need not have the requested size
+	card      ffmpeg.CardUse // zero: encode in software; see [Encoder.onCard]
 
 	// What was read from the input.
 	read          sourceData
@@ -79,8 +79,8 @@ func (a attempt) planned() attempt {
 
 // withoutVideo returns the attempt that writes all other tracks.
 func (a attempt) withoutVideo() attempt {
-	a.skipVideo, a.hwEncoder = true, ffmpeg.HardwareEncoder{}
-	return a.planned()
+	a.skipVideo = true
+	return a.offCard().planned()
 }
 
 // onlyVideo returns the attempt that encodes the video, and writes no other track.
@@ -89,30 +89,13 @@ func (a attempt) onlyVideo() attempt {
 	return a
 }
 
-// withHardware returns the attempt with this node's hardware encoder, if the request asks for one.
-func (e *Encoder) withHardware(a attempt) attempt {
-	if a.plan.UsesHardware() {
-		a.hwEncoder = e.runner.Hardware().For(a.plan.Video.Codec.ID)
-	}
-	return a
-}
-
 // validate returns the reason why FFmpeg must not start, or nil.
-func (a attempt) validate() error {
-	if err := cmp.Or(a.CheckPaths(), a.plan.Feasible()); err != nil {
-		return err
-	}
-	if a.plan.UsesHardware() && !a.skipVideo && a.hwEncoder.Codec != a.plan.Video.Codec.ID {
-		return &ffmpeg.Error{Kind: ffmpeg.NoEncoder, Msg: "This node has no hardware encoder for " + a.plan.Video.Codec.ID + "."}
-	}
-	return nil
-}
+func (a attempt) validate() error { return cmp.Or(a.CheckPaths(), a.plan.Feasible()) }
 
 // invocation returns the run of FFmpeg with these arguments, and with limits that suit the plan.
 func (e *Encoder) invocation(a attempt, args []string) ffmpeg.Invocation {
 	m := e.runner.NewInvocation(a.Params, args)
 	m.Reserved, m.Peak = a.plan.Video.ReservedMemory(a.Threads), uint64(a.plan.Memory(a.Threads))
-	m.UsesGPU = a.hwEncoder.Name != ""
 	return m
 }
 

@@ -143,7 +143,7 @@ func timelineArgs(a attempt) []string {
 
 // decodingArgs is like [inputArgs] for an ffmpeg that decodes only audio, in whatever formats.
 func decodingArgs(args []string, a attempt) []string {
-	a.Threads, a.hwEncoder, a.fed = 1, ffmpeg.HardwareEncoder{}, true
+	a.Threads, a.card, a.fed = 1, ffmpeg.CardUse{}, true
 	if a.Scan.FalseJumps {
 		args = append(args, ffmpeg.OwnTimestampsArgs...)
 	}

@@ -42,25 +42,59 @@ func (o outputCheck) fonts(ctx context.Context, dir string, during media.Period)
 	if seconds == 0 {
 		return nil
 	}
-	const name = "characters.ass"
-	if err := os.WriteFile(filepath.Join(dir, name), []byte(trial), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, trialFile), []byte(trial), 0o600); err != nil {
 		return fmt.Errorf("check the fonts: %w", err)
 	}
-	draw := a.plan.Video.Overlay().TextFilter(name)
-	m := o.encoder.invocation(a, slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), ffmpeg.LavfiGuardArgs,
-		[]string{"-f", "lavfi", "-i", "color=size=64x48:rate=1:duration=" + strconv.Itoa(seconds), "-vf", draw, "-f", "null", "-"}))
-	missing := false
-	m.Dir, m.Output, m.Stderr = dir, "", &ffmpeg.RowWriter{Take: func(line []string) error {
-		missing = missing || missingGlyph.MatchString(line[0])
-		return nil
-	}}
-	if _, _, err = o.encoder.runner.Run(ctx, m, nil); err == nil && missing && a.NeedsFonts {
+	m := o.encoder.invocation(a, drawArgs(a.plan.Video.Overlay(), seconds))
+	missing, err := drawsBoxes(ctx, o.encoder.runner, m, dir)
+	if err == nil && missing && a.NeedsFonts {
 		return ffmpeg.ErrNoFont
 	}
 	if missing {
 		o.report.Notes = note.Add(o.report.Notes, note.FontMissing.With())
 	}
 	return err
+}
+
+// trialFile has the subtitles that [drawArgs] draw.
+const trialFile = "characters.ass"
+
+func drawArgs(o plan.Overlay, seconds int) []string {
+	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), ffmpeg.LavfiGuardArgs,
+		[]string{"-f", "lavfi", "-i", "color=size=64x48:rate=1:duration=" + strconv.Itoa(seconds), "-vf", o.TextFilter(trialFile), "-f", "null", "-"})
+}
+
+// drawsBoxes runs an invocation with [drawArgs] in a working folder, and reports whether a character had no font.
+func drawsBoxes(ctx context.Context, r *ffmpeg.Runner, m ffmpeg.Invocation, dir string) (missing bool, err error) {
+	m.Dir, m.Output, m.Stderr = dir, "", &ffmpeg.RowWriter{Take: func(line []string) error {
+		missing = missing || missingGlyph.MatchString(line[0])
+		return nil
+	}}
+	_, _, err = r.Run(ctx, m, nil)
+	return missing, err
+}
+
+// LettersWithoutFont returns those of the letters that this machine cannot burn in. dir is an empty folder.
+func LettersWithoutFont(ctx context.Context, r *ffmpeg.Runner, dir string, letters []string) (all []string, _ error) {
+	const script = "[Script Info]\nScriptType: v4.00+\n[Events]\nFormat: Start, End, Text\nDialogue: 0:00:00.00,0:00:01.00,"
+	if err := writeBurnText(dir, packFile(nil, []byte(script))); err != nil {
+		return nil, err
+	}
+	for _, letter := range letters {
+		if err := os.WriteFile(filepath.Join(dir, trialFile), []byte(script+letter+"\n"), 0o600); err != nil {
+			return nil, err
+		}
+		m := r.NewInvocation(ffmpeg.Params{Threads: 1}.OrDefaults(), drawArgs(plan.Overlay{}, 1))
+		m.Inputs = nil
+		missing, err := drawsBoxes(ctx, r, m, dir)
+		if err != nil {
+			return nil, err
+		}
+		if missing {
+			all = append(all, letter)
+		}
+	}
+	return all, nil
 }
 
 // segmentFonts is [outputCheck.fonts] for a segment. It runs on the machine that encodes, and before that begins.

@@ -50,7 +50,7 @@ var chromaLine = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* cl:(left|center|t
 // versions put that into the codec header by themselves.
 func (e *Encoder) chromaLocation(ctx context.Context, a attempt, x media.Index, s media.Segment) (location string, err error) {
 	inHeader := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.SVTAV1.Name}, a.plan.Video.Codec.Name)
-	if !inHeader || !e.runner.DropsChromaLocation() || a.validate() != nil || !plan.HasSegment(x, s) {
+	if !inHeader || a.needsCard() || !e.runner.DropsChromaLocation() || a.validate() != nil || !plan.HasSegment(x, s) {
 		return "", nil
 	}
 	if a, err = a.withExtract(ctx, x, s); err != nil {

@@ -118,7 +118,7 @@ func (a attempt) wholeDataArgs() []string {
 		bounds = []string{"-t", ffmpeg.Number(ffmpeg.Micro(a.plan.End() + boundSlack))}
 	}
 	return slices.Concat(a.frameData().Args(bounds...), bounds, []string{"-map", ffmpeg.StreamSpec(a.Info.Main()),
-		"-vf", ffmpeg.PlainColorFilter(a.Info.Main()) + first, ffmpeg.TimeBaseFlag, ffmpeg.InputTimeBase,
+		"-vf", ffmpeg.PlainColorFilter(a.Info.Main()) + a.card.Download(a.Info.Main()) + first, ffmpeg.TimeBaseFlag, ffmpeg.InputTimeBase,
 		"-frames:v", "1", "-c:v", "wrapped_avframe", "-f", "framecrc", "file:" + a.firstFrameFile()})
 }
 

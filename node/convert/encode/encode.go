@@ -47,4 +47,6 @@ type Task struct {
 	Sounds   []SoundFile       // in order; [Encoder.Audio] joins those that make up a track, instead of encoding it
 
 	NeedsFonts bool // a character without a font is [ffmpeg.ErrNoFont], instead of a note
+
+	InsistsOnCard bool // [Encoder.Convert] returns the failure of a graphics card, instead of using software
 }

@@ -63,7 +63,7 @@ func chosenArgs(v plan.Video) (args []string) {
 	if v.Level != "" && v.Codec.Name == spec.X264.Name {
 		args = append(args, levelFlag, v.Level)
 	}
-	if n := v.ChosenKeyInterval(); n != 0 && (v.Codec.ID != spec.AnyAV1 || v.Encoder == spec.Hardware) { // see [av1Args]
+	if n := v.ChosenKeyInterval(); n != 0 && v.Codec.ID != spec.AnyAV1 { // see [av1Args]
 		args = append(args, "-g:v:0", strconv.Itoa(n))
 	}
 	return args

@@ -37,7 +37,7 @@ func (e *Encoder) tracksToMend(ctx context.Context, a attempt, in check.Descript
 // that there is no fallback left.
 func fallback(a attempt, err error) (attempt, note.Note) {
 	var told *ffmpeg.Error
-	if !errors.As(err, &told) || told.Unstarted && a.hwEncoder.Name == "" {
+	if !errors.As(err, &told) || told.Unstarted && !a.needsCard() {
 		return a, note.Note{}
 	}
 	if told.Kind == ffmpeg.TooLarge && a.plan.SizeMB != 0 && a.plan.Format.Kind == media.Audio && a.tracks.Cover() != nil && !a.bare {
@@ -52,8 +52,8 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 		a.Findings.Mended = slices.Concat(a.Findings.Mended, []int{bad.Index})
 		return a, note.AudioMended.With()
 	}
-	if a.hwEncoder.Name != "" {
-		a.hwEncoder, a.Request.Video.Encoder, a.Request.Options.Encoder = ffmpeg.HardwareEncoder{}, spec.Software, ""
+	if a.needsCard() && !a.InsistsOnCard {
+		a.Request = a.Request.On(spec.Software)
 		return a, note.HardwareFailed.With()
 	}
 	if a.tracks.Copied().Film && !a.plan.MustCopyVideo() || len(a.plan.Audio.OptionalCopies(a.tracks)) > 0 {

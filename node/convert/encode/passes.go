@@ -16,6 +16,7 @@ import (
 // passes runs one attempt in one piece: one or more children in sequence, with shared limits.
 type passes struct {
 	encoder  *Encoder
+	asked    func(ffmpeg.Progress) // by the caller; see [passes.runChecked]
 	progress func(ffmpeg.Progress)
 	scoring  func(ffmpeg.Progress) // from [whileScoring]
 
@@ -55,7 +56,7 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		p.progress, p.scoring = whileScoring(p.progress)
 	}
 	begin := 0.0
-	if look := analysisArgs(a); look != nil {
+	if look := analysisArgs(a.offCard()); look != nil {
 		if a.twoPass() {
 			a.pass = 2
 		}
@@ -83,7 +84,7 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 		return err
 	}
 	if a.scores() {
-		if err := p.score(ctx, a); err != nil {
+		if err := p.score(ctx, a.offCard()); err != nil {
 			return err
 		}
 	}
@@ -131,6 +132,9 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 	}
 
 	edit := p.encoder.edit(a, &p.report)
+	if err == nil {
+		err = edit.addLight(a.plan.Format.Container)
+	}
 	switch p.report.hasDolby = false; {
 	case err != nil:
 	case listing != nil:
@@ -146,7 +150,7 @@ func (p *passes) encode(ctx context.Context, a attempt, begin float64) error {
 
 // produce is the run of [passes.encode]. extra has the arguments of further outputs.
 func (p *passes) produce(ctx context.Context, a attempt, begin float64, extra []string) error {
-	m := p.encoder.invocation(a, outputArgs(a))
+	m := p.encoder.encoding(a, outputArgs(a))
 	m.Args = append(m.Args, extra...)
 	for _, joined := range a.joined {
 		m.Inputs = append(m.Inputs, joined.path)

@@ -97,7 +97,7 @@ func record(r recording, s spec.Request, in plantest.Input) error {
 	p := Task{Params: ffmpeg.Params{Input: "/in", Output: "/out", Info: info, Threads: 4}, Request: s}
 	whole := newAttempt(p)
 	if s.UsesHardware() {
-		whole.hwEncoder = ffmpegtest.Hardware(r.t, s.Video.Codec.ID+"_vaapi")
+		whole.card.HardwareEncoder = ffmpegtest.Hardware(r.t, s.Video.Codec.ID+"_vaapi")
 	}
 	if err := recordWhole(r, "", whole); err != nil {
 		return err

@@ -14,7 +14,7 @@ func (e *Encoder) Sample(ctx context.Context, t Task, at plan.Sample, progress f
 	if err != nil {
 		return Report{}, err
 	}
-	return e.encodeSample(ctx, e.withHardware(a).onlyVideo(), at, progress)
+	return e.encodeSample(ctx, a.onlyVideo(), at, progress)
 }
 
 // SampleAudio converts a sample of the audio tracks, if there are any, like [Encoder.Sample].
@@ -43,8 +43,11 @@ func (e *Encoder) encodeSample(ctx context.Context, a attempt, at plan.Sample, p
 	if err := a.validate(); err != nil {
 		return Report{}, err
 	}
-	work := passes{encoder: e, progress: (&risingProgress{to: progress}).report}
-	_, err = work.run(ctx, a.within(at))
+	work := passes{encoder: e, asked: (&risingProgress{to: progress}).report}
+	err = e.onCard(ctx, a.within(at), ffmpeg.VideoSegment, func(a attempt) error {
+		_, err := work.runChecked(ctx, a)
+		return err
+	})
 	return work.report, err
 }
 

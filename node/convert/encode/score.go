@@ -17,7 +17,7 @@ import (
 
 // A scoring says what to measure.
 type scoring struct {
-	encoding  ffmpeg.Invocation // the run that wrote the output, with the arguments for the video only
+	encoding  ffmpeg.Invocation // the run that wrote the output, with the arguments for the video only, and for no card
 	container media.Container   // of the output
 	progress  func(ffmpeg.Progress)
 }
@@ -167,5 +167,6 @@ func (p *passes) score(ctx context.Context, a attempt) error {
 
 // scores reports whether the quality of the video is measured.
 func (a attempt) scores() bool {
-	return (a.Score || a.plan.SearchesCRF()) && !a.skipVideo && a.plan.EncodesVideo() && !a.plan.UsesHardware()
+	isProved := a.plan.UsesHardware() && !a.Trial && !a.sample // a card has a target only if the proof follows
+	return (a.Score || (a.plan.SearchesCRF() && !isProved)) && !a.skipVideo && a.plan.EncodesVideo()
 }

@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -20,7 +21,8 @@ import (
 // settings as [Encoder.Convert]. The input may be a sparse file with only the bytes that
 // [plan.Timeline.SegmentSpans] lists. Progress, blocking and errors are as for Convert. It also returns
 // [ffmpeg.ErrStarved] if ffmpeg logged errors or frames are missing. A retry with a long lead-in
-// may then succeed. It returns [ffmpeg.ErrWrongPictures] if the result does not look like the input.
+// may then succeed. It returns [ffmpeg.ErrWrongPictures] if the result does not look like the input, and
+// [ffmpeg.ErrCardFailed] if a graphics card cannot make it.
 func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (Report, error) {
 	t.Threads = max(1, t.Threads)
 	a, err := e.begin(t)
@@ -52,10 +54,16 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if a.plan.Video.DynamicHDR().KeepsPlus() && !a.Trial && isValid {
 		encode = e.withDynamicData(encode)
 	}
-	report, err := encode(ctx, a, x, s, progress)
-	if report.Notes = note.Add(report.Notes, before.Notes...); err == nil && !a.Trial && !a.Foreign {
-		err = e.checkLook(ctx, a, x, s, &report)
-	}
+	var report Report
+	err = e.onCard(ctx, a, ffmpeg.VideoSegment, func(a attempt) (err error) {
+		report, err = encode(ctx, a, x, s, progress)
+		checksHere := !a.Foreign || !a.card.IsZero() // wrong pictures must not pause a node whose processor works
+		if err == nil && !a.Trial && checksHere {
+			err = e.checkLook(ctx, a.offCard(), x, s, &report)
+		}
+		return err
+	})
+	report.Notes = note.Add(report.Notes, before.Notes...)
 	if err == nil && !a.Trial && !a.Foreign && report.Complained {
 		err = e.check(a, &report).findSegmentDamage(ctx, x, s)
 	}
@@ -89,7 +97,8 @@ func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s me
 	for i := s.From; i <= s.To && !a.plan.Windowed(x); i++ {
 		a.shown = append(a.shown, float64(x.PresentationTime(i))/float64(x.Clock()))
 	}
-	m := e.invocation(a, args)
+	plain, _ := segmentArgs(a.offCard(), x, s) // it has the same errors
+	m := e.encoding(a, args)
 	m.Duration, m.Extra = plan.SecondsOf(x, s), leadInArgs(a, x, s)
 	if a.plan.Video.ToneMaps() || a.BurnText != nil {
 		if m.Dir, err = makeWorkDir(a); err != nil {
@@ -97,9 +106,12 @@ func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s me
 		}
 		defer os.RemoveAll(m.Dir)
 	}
-	report, err := e.produceSegment(ctx, a, m, progress)
+	report, err := e.produceSegment(ctx, a, m, plain, progress)
 	if a.Info.Container.IsMPEG() {
 		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
+	}
+	if err == nil && !a.card.IsZero() {
+		err = cmp.Or(a.checkCardDecoding(report.Result), e.checkCardSegment(ctx, a))
 	}
 	if err == nil {
 		report.Log = ffmpeg.VideoErrors(report.Log)
@@ -220,16 +232,16 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args := append(ffmpeg.GlobalArgs(a.Threads), "-threads", a.segmentDecoderThreads(x))
 	cut := cutOf(a, x, s)
 	args = append(args, cut.input...)
+	args = append(args, a.card.InputArgs(a.plan.Video.Source)...)
 	args = append(args, a.GuardArgs()...)
 	args = append(args, "-i", a.Source())
 	a.part = plan.Part{Cut: cut.retime + cut.trim(), Start: cut.zero - x.FileStart}
 	a.plan.Video.InSegments = true
-	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
-	args = append(args, a.cameraDataArgs()...)
+	args = append(args, a.encoderArgs()...)
 	if a.chroma != "" {
 		args = append(args, "-chroma_sample_location:v:0", a.chroma)
 	}
-	if a.plan.Video.Codec.Name == spec.X264.Name {
+	if a.plan.Video.Codec.Name == spec.X264.Name && a.card.IsZero() {
 		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)+chosenParams(a.plan.Video)) // same headers in all segments
 	}
 	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")

@@ -93,7 +93,7 @@ func leadInArgs(a attempt, x media.Index, s media.Segment) []string {
 	if key, _ := x.KeyAt(a.plan.Timeline(x).Decoded(s).From); !x.Loose || key.Picture == 0 {
 		return nil
 	}
-	filter := ffmpeg.PlainColorFilter(a.Info.Main()) + a.indexTicksFilter(x) +
+	filter := ffmpeg.PlainColorFilter(a.Info.Main()) + a.card.Download(a.Info.Main()) + a.indexTicksFilter(x) +
 		fmt.Sprintf("trim=end_pts=%d,setpts=0", a.plan.Timeline(x).Entering(s.From))
 	return []string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-vf", filter, "-frames:v", "1", "-threads", "1", "-f", "framecrc", "file:" + a.leadInFile()}
 }

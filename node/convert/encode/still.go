@@ -50,15 +50,22 @@ func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Sti
 	if err != nil {
 		return nil, err
 	}
-	a = e.withHardware(a)
-	m, err := e.stillInvocation(a, x, at)
+	var m ffmpeg.Invocation
+	defer func() { os.RemoveAll(m.Dir) }()
+	if a.needsCard() { // it needs neither light levels nor a score
+		a.sample, a.Score, a.plan.Request.Video.Target = true, false, 0
+	}
+	err = e.onCard(ctx, a, ffmpeg.VideoSegment, func(a attempt) (err error) {
+		os.RemoveAll(m.Dir)
+		if m, err = e.stillInvocation(a, x, at); err == nil {
+			_, err = e.produceSegment(ctx, a, m, nil, nil)
+		}
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(m.Dir)
-	if _, err := e.produceSegment(ctx, a, m, nil); err != nil {
-		return nil, err
-	}
+	m.Card = ffmpeg.CardUse{}
 	container := media.Matroska
 	if plan.HasSegment(x, at.Segment) {
 		container = partOf(a).container
@@ -98,7 +105,7 @@ func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Still) (m ff
 	if err != nil {
 		return m, err
 	}
-	m = e.invocation(a, args)
+	m = e.encoding(a, args)
 	if m.Dir, err = makeWorkDir(a); err == nil && a.plan.Video.Color().HDR() {
 		if err = tonemap.WriteTable(m.Dir, a.plan.Video.Color()); err != nil {
 			err = errors.Join(err, os.RemoveAll(m.Dir))

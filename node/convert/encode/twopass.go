@@ -74,8 +74,9 @@ func (a attempt) analysisShare() float64 {
 	return 0.3
 }
 
-// produceSegment is like [ffmpeg.Runner.Produce] for a segment, with the passes before and after it.
-func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invocation, progress func(ffmpeg.Progress)) (report Report, err error) {
+// produceSegment is like [ffmpeg.Runner.Produce] for a segment, with the passes before and after it. plain has the arguments of m without a card.
+func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invocation, plain []string,
+	progress func(ffmpeg.Progress)) (report Report, err error) {
 	var first ffmpeg.Result
 	if a.plan.Video.LooksAhead {
 		if m.Dir == "" {
@@ -92,6 +93,9 @@ func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invoca
 		}
 	}
 	score := scoring{encoding: m, container: partOf(a).container}
+	if !a.card.IsZero() {
+		score.encoding.Args = plain
+	}
 	if a.scores() {
 		progress, score.progress = whileScoring(progress)
 	}
@@ -99,6 +103,9 @@ func (e *Encoder) produceSegment(ctx context.Context, a attempt, m ffmpeg.Invoca
 	report.CPU, report.Wall = report.CPU+first.CPU, report.Wall+first.Wall
 	if err == nil {
 		err = e.normalizeSegment(a, &report.Result)
+	}
+	if err == nil {
+		err = e.edit(a, &report).addLight(partOf(a).container)
 	}
 	if err == nil && a.scores() {
 		err = e.score(ctx, a, score, &report)

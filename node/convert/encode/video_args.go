@@ -19,10 +19,8 @@ func videoStreamArgs(a attempt) []string {
 		return nil
 	case a.tracks.Copied().Film:
 		return VideoCopyArgs(a.plan.Video)
-	case a.plan.Video.Encoder == spec.Hardware:
-		return append(hardwareArgs(a), keepTimestampsArgs(a, *a.tracks.Film())...)
 	}
-	return slices.Concat(VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass), keepTimestampsArgs(a, *a.tracks.Film()), a.cameraDataArgs())
+	return append(a.encoderArgs(), keepTimestampsArgs(a, *a.tracks.Film())...)
 }
 
 // cameraDataArgs keeps the date and the settings that AVCHD camcorders store with each frame.
@@ -36,6 +34,7 @@ func (a attempt) cameraDataArgs() []string {
 // filterChain returns the filters of the video. With another frame rate, the end is cut last: the filter for the rate repeats
 // the last frame until the time at which its input ends, and FFmpeg 5.1 tells it too late a time after a cut.
 func (a attempt) filterChain() string {
+	a.part.Card = a.card
 	cut, chain := a.cut("trim"), a.plan.Video.Chain(a.part)
 	if a.plan.Video.FPS != 0 {
 		return strings.TrimSuffix(chain+","+cut, ",")
@@ -154,30 +153,6 @@ func vpxSpeed(preset string) []string {
 		return []string{"-cpu-used", speed}
 	}
 	return nil
-}
-
-// hardwareArgs returns the arguments that select the video stream and encode it in hardware.
-func hardwareArgs(a attempt) []string {
-	v := a.plan.Video
-	s := ffmpeg.HardwareSettings{CRF: int(v.CRF), Bitrate: v.Bitrate, Speed: v.Speed(), TenBit: v.Depth() > 8}
-	if c, limited := v.Ceiling(); limited {
-		s.MaxBitrate, s.Buffer = c.Rate, c.Buffer
-	}
-	s.Lookahead, _ = v.Param("rc-lookahead")
-	args := slices.Concat([]string{"-map", ffmpeg.StreamSpec(v.Source)}, a.hwEncoder.Args(a.filterChain(), s), rangeArgs, chosenArgs(v))
-	if n, chosen := v.Param("bframes"); chosen {
-		args = append(args, "-bf", strconv.Itoa(n))
-	}
-	if a.plan.Video.Profile != "" {
-		args = append(args, "-profile:v:0", a.hwEncoder.Profile(a.plan.Video.Profile))
-	}
-	if a.plan.Video.Codec.ID == spec.X265.ID && a.plan.Format.Container == media.MOV {
-		args = append(args, "-tag:v:0", "hvc1")
-	}
-	if a.plan.Format.Container == media.AVI {
-		args = append(args, "-bf", "0")
-	}
-	return args
 }
 
 // VideoCopyArgs returns the arguments that copy the video.

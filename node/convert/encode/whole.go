@@ -36,7 +36,7 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if a.plan.Video.PerScene {
 		notes = note.Add(slices.Clip(notes), note.OneCRF.With())
 	}
-	report, err := e.encode(ctx, e.withHardware(a), progress)
+	report, err := e.encode(ctx, a, progress)
 	report.Notes = note.Add(report.Notes, notes...)
 	return report, err
 }
@@ -106,10 +106,13 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 			return Report{}, err
 		}
 		tried, styles, err := e.rewriteSubtitles(ctx, a, in)
-		work := passes{encoder: e, progress: progress}
+		work := passes{encoder: e, asked: progress}
 		if err == nil {
 			tried.joined = e.joinSounds(ctx, tried)
-			tried.tracks, err = work.run(ctx, tried)
+			err = e.onCard(ctx, tried, ffmpeg.WholeVideo, func(on attempt) (err error) {
+				tried.tracks, err = work.runChecked(ctx, on)
+				return err
+			})
 			for _, joined := range tried.joined {
 				e.runner.Discard(joined.path)
 			}
@@ -129,7 +132,8 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		if err == nil {
 			err = e.check(tried, &report).silence(ctx)
 		}
-		if a.room > 0 && (err != nil || strings.Contains(report.Log, roomTooSmall)) && ctx.Err() == nil { // FFmpeg may only log that the room was too small
+		mayLackRoom := (err != nil && !errors.Is(err, ffmpeg.ErrCardFailed)) || strings.Contains(report.Log, roomTooSmall) // FFmpeg may only log it
+		if a.room > 0 && mayLackRoom && ctx.Err() == nil {
 			a.room, roomy = 0, false
 			continue
 		}

@@ -143,6 +143,7 @@ var (
 	CopyFailed      = loss("copy_failed", "Copying without encoding failed, so everything was encoded.")
 	ExtrasFailed    = loss("extras_failed", "Subtitles, fonts and cover art were left out, because the conversion failed with them.")
 	HardwareFailed  = fact("hardware_failed", "The hardware encoder failed, so the video was encoded in software.")
+	CardUnsuited    = fact("card_unsuited", "A graphics card could not keep all of this video, so it is encoded in software.")
 	OpenH264Used    = loss("openh264_used",
 		"The video is encoded with OpenH264, because no available node has libx264. The file is larger at the same quality.")
 )

@@ -86,6 +86,9 @@ func rateOf(p Plan, learned float64) float64 {
 		return learned
 	}
 	rate := cmp.Or(rates[p.EncoderClass()], rates[p.Video.Codec.Name+" "+spec.Presets[p.Video.Speed()]])
+	if p.UsesHardware() {
+		rate = cardRate
+	}
 	if p.Video.PerScene {
 		rate *= 1 + sceneSearch
 	}
@@ -129,6 +132,9 @@ func millis(p Plan, sound media.Stream) int64 {
 	return int64(p.Trimmed(seconds)*1000 + 0.5)
 }
 
+// cardRate is like [rates] for a slot of a graphics card. It is a guess.
+const cardRate = 8
+
 // rates maps a [spec.Request.CostClass] to CPU nanoseconds per unit on one thread. It applies until
 // the mesh has learned its own rates, and was measured with FFmpeg 5.1 on 720p with motion. Noise
 // can make VP9 six times slower.
@@ -145,7 +151,7 @@ var rates = map[string]float64{
 	"libsvtav1 medium": 240, "libsvtav1 slow": 400, "libsvtav1 slower": 1200, "libsvtav1 veryslow": 4500,
 	"libaom-av1 ultrafast": 450, "libaom-av1 superfast": 450, "libaom-av1 veryfast": 450, "libaom-av1 faster": 450, "libaom-av1 fast": 450,
 	"libaom-av1 medium": 700, "libaom-av1 slow": 1200, "libaom-av1 slower": 2000, "libaom-av1 veryslow": 4500,
-	"mpeg4": 30,
-	"ffv1":  40, "h264_hardware": 8, "hevc_hardware": 8, "vp9_hardware": 8, "av1_hardware": 8, // decoding, mostly
+	"mpeg4":      30,
+	"ffv1":       40,
 	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "alac": 4e3, "ac3": 5e3, "eac3": 5e3, "pcm_s16le": 1e3,
 }

@@ -64,11 +64,12 @@ type Quality struct {
 	metric ffmpeg.Metric
 	target float64 // 0: none
 	capped bool    // a highest bitrate may keep the video below the target
+	own    bool    // malla has chosen the target; see [Cards.On]
 }
 
 // Quality returns the target of the video.
 func (v Video) Quality() Quality {
-	return Quality{metric: v.Metric, target: v.Target, capped: v.MaxBitrate != 0}
+	return Quality{metric: v.Metric, target: v.Target, capped: v.MaxBitrate != 0, own: v.Encoder == spec.Hardware}
 }
 
 // Total is like the function, for the metric of the target. XPSNR takes the mean of the errors, not of their decibels,
@@ -121,10 +122,14 @@ func (q Quality) fidelity(score float64) float64 {
 // crfScale returns the scale of the encoder. It leaves out 0, which is lossless and has other headers.
 func (v Video) crfScale() crfScale {
 	least, most := v.Codec.CRFRange()
+	c := crfScale{least: max(1, least), most: most, step: 1, usual: 35, halving: 11, visualHalving: 12, leastInScene: 10, mostInScene: 50, mostLowered: 12}
 	if v.Codec.Name == spec.X264.Name || v.Codec.Name == spec.X265.Name {
-		return crfScale{least: 1, most: most, step: 0.1, usual: 25, halving: 5.5, visualHalving: 4, leastInScene: 10, mostInScene: 30, mostLowered: 6}
+		c = crfScale{least: 1, most: most, step: 0.1, usual: 25, halving: 5.5, visualHalving: 4, leastInScene: 10, mostInScene: 30, mostLowered: 6}
 	}
-	return crfScale{least: max(1, least), most: most, step: 1, usual: 35, halving: 11, visualHalving: 12, leastInScene: 10, mostInScene: 50, mostLowered: 12}
+	if v.Encoder == spec.Hardware { // its CRF comes from samples, which may all be easier than the rest
+		c.step, c.most, c.mostLowered = 1, c.mostInScene, 2*c.mostLowered
+	}
+	return c
 }
 
 // nearest returns the valid CRF that is closest to crf.
@@ -210,7 +215,7 @@ func (q Quality) Notes(result Measurement) []note.Note {
 	const tolerated = 1.15 // times the distortion that was asked for
 	score := result.ScoreIn(q.metric)
 	switch {
-	case q.target == 0 || score == 0 || q.fidelity(q.target)-q.fidelity(score) <= math.Log2(tolerated):
+	case q.target == 0 || q.own || score == 0 || q.fidelity(q.target)-q.fidelity(score) <= math.Log2(tolerated):
 		return nil
 	case q.capped:
 		return []note.Note{note.CeilingLowersScore.With()}

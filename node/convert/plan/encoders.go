@@ -18,7 +18,7 @@ type Needs struct {
 
 // Needs returns the encoders that the conversion needs.
 func (p Plan) Needs() Needs {
-	return Needs{All: append(p.Encoders(), releaseNeeds(p)...), Least: leastNeeds(p)}
+	return Needs{All: slices.Concat(p.Encoders(), cardNeeds(p), releaseNeeds(p)), Least: leastNeeds(p)}
 }
 
 // Bits returns the encoder bits that the tasks need. A node can run them if need&have == need.
@@ -33,7 +33,8 @@ func releaseNeeds(p Plan) (names []string) {
 		names = append(names, ffmpeg.ExactPicture)
 	}
 	keepsDynamic := p.Video.DynamicHDR().IsExpected() || p.Options.DropDolbyLayer != ""
-	if p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual || keepsDynamic {
+	preserves := p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual
+	if preserves || keepsDynamic || p.ChosenEncoder() != "" {
 		names = append(names, ffmpeg.Preserves)
 	}
 	return names
@@ -63,7 +64,7 @@ func leastNeeds(p Plan) []string {
 		if names[0] == spec.X264.Name && p.Video.CRF != 0 && !p.Video.isTuned() {
 			names[0] = ffmpeg.SoftwareH264
 		}
-		names = append(names, p.Video.Metric.Needs()...)
+		names = slices.Concat(names, cardNeeds(p), p.Video.Metric.Needs())
 	}
 	if p.Video.BurnsText() {
 		names = append(names, ffmpeg.Libass)

@@ -30,6 +30,7 @@ type filter struct {
 // filters lists the steps in order. Those before the frame rate also see the frames around a segment.
 var filters = []filter{
 	{text: plainColorFilter},
+	{text: cardFilter},
 	{name: "deinterlace", text: deinterlaceFilter},
 	{name: "denoise", text: denoiseFilter, lead: denoiseLead},
 	{name: "fps", text: rateFilter, effect: afterRate},
@@ -48,6 +49,8 @@ var filters = []filter{
 type Part struct {
 	Cut   string // filters that give the frames their final times and rate, and drop those outside the part
 	Start int64  // microseconds from the start of the input to the time 0 of the filters
+
+	Card ffmpeg.CardUse
 }
 
 // Chain returns FFmpeg's filter chain for a part of the video.
@@ -158,7 +161,7 @@ func afterEven(v Video, in Frame) Frame {
 
 // scaleFilter applies the requested resolution and converts the colours. It also keeps the size constant if the
 // input's changes midway.
-func scaleFilter(v Video, _ Part) string {
+func scaleFilter(v Video, part Part) string {
 	scale := fmt.Sprintf("scale=%d:%d", v.Out.Width, v.Out.Height)
 	if v.KeepsFields() {
 		scale += ":interl=1"
@@ -166,6 +169,9 @@ func scaleFilter(v Video, _ Part) string {
 	colors, tags := v.colorFilter()
 	if v.ToneMaps() {
 		colors, tags = tonemap.Filter(v.Source.Color), tonemap.Tags+dropLight
+	}
+	if part.Card.Steps.ToneMap {
+		colors = ""
 	}
 	if !v.Codec.Lossless && !isPlainYUV420(v.Source) {
 		colors += ":out_range=tv" // this rewrites every frame

@@ -272,6 +272,8 @@ func (v Video) reorder() int {
 	switch {
 	case v.Container == media.AVI:
 		return 0
+	case v.Encoder == spec.Hardware && (v.Codec.ID == spec.X264.ID || v.Codec.ID == spec.X265.ID):
+		return 4 // Quick Sync may have the most
 	case v.Codec.Name == spec.X264.Name:
 		return 2
 	case v.Codec.Name == spec.X265.Name:

@@ -70,7 +70,7 @@ func (s Splitter) WhyOlderNodesCannotSplit(level int) string {
 	p, from := s.plan, s.plan.Input.Container
 	needs9 := p.Video.FPS != 0 || p.IsTrimmed() || from.IsMPEG()
 	needs10 := from.Uncuttable() != "" && !from.IsMPEG()
-	tooOld := (needs9 && level < 9) || (needs10 && level < 10)
+	tooOld := (needs9 && level < 9) || (needs10 && level < 10) || (p.UsesHardware() && level < 11)
 	if p.Format.Kind == media.Video && tooOld {
 		return inOnePiece + "It can be split once all nodes are upgraded."
 	}
@@ -94,8 +94,8 @@ var earlyRules = []func(Splitter) string{
 		switch p := s.plan; {
 		case s.plan.Tracks.Copied().Film:
 			return "The video is copied without encoding."
-		case p.Video.Encoder == spec.Hardware:
-			return "Hardware encodes the video in one piece."
+		case p.UsesHardware() && p.HasTargetRate():
+			return "A graphics card meets a size or a bitrate in one piece."
 		case p.HasTargetRate():
 			return "A target size or bitrate needs two passes over the whole video."
 		case s.plan.Input.IsSpliced():

@@ -202,7 +202,8 @@ func TestReasonsThatNeedNoIndex(t *testing.T) {
 	}{
 		{"a film that fits", good, "mp4", spec.Options{}, 0, "copied without encoding"},
 		{"a film that fits, asked for otherwise", good, "mp4", spec.Options{Copy: spec.CopyNever}, 0, ""},
-		{"a chip", info, "mp4", spec.Options{Encoder: spec.Hardware}, 0, "Hardware"},
+		{"a chip", info, "mp4", spec.Options{Encoder: spec.Hardware}, 0, ""},
+		{"a chip with a size", info, "mp4", spec.Options{Encoder: spec.Hardware, SizeMB: 100}, 0, "graphics card"},
 		{"a size", info, "mp4", spec.Options{SizeMB: 100}, 0, "two passes"},
 		{"a bitrate", info, "mp4", spec.Options{VideoBitrate: 1_000_000}, 0, "two passes"},
 		{"a rate of pictures", info, "mp4", spec.Options{FPS: 10}, 0, ""},

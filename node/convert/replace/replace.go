@@ -60,7 +60,7 @@ const TrackOptions = "audio_languages, subtitle_languages, drop_tracks"
 
 // HarmlessOptions names those that [IsHarmless] accepts.
 const HarmlessOptions = "video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, " +
-	"keyframe_interval, encoder_params, preserve, drop_dolby_layer, copy and compression"
+	"keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy and compression"
 
 // IsHarmless reports whether a request only chooses how to encode.
 func IsHarmless(r spec.Request) bool {
@@ -79,6 +79,7 @@ func IsHarmless(r spec.Request) bool {
 		Level:            o.Level,
 		MaxBitrate:       o.MaxBitrate,
 		KeyframeInterval: o.KeyframeInterval,
+		Encoder:          o.Encoder,
 		EncoderParams:    o.EncoderParams,
 		Copy:             o.Copy,
 		Compression:      o.Compression,

@@ -123,6 +123,7 @@ const (
 
 	Software  = "software"
 	Hardware  = "hardware"
+	Auto      = "auto"
 	copyAuto  = "auto"
 	CopyNever = "never"
 

@@ -178,9 +178,9 @@ var optionTable = []optionRow{
 		unaffected: audioOnly,
 	},
 	{
-		Option: Option{Name: "encoder", Type: "choice", Group: VideoGroup, Default: Software, Values: []string{Software, Hardware},
+		Option: Option{Name: "encoder", Type: "choice", Group: VideoGroup, Default: Software, Values: []string{Software, Hardware, Auto},
 			Label: "Encoder", Hint: "Hardware is faster, but makes larger files",
-			Meaning: map[string]string{Hardware: "if available"}},
+			Meaning: map[string]string{Hardware: "a graphics card", Auto: "cards and processors"}},
 		choice:     func(o *Options) any { return &o.Encoder },
 		setting:    func(r *Request) any { return &r.Video.Encoder },
 		unaffected: audioOnly,

@@ -18,6 +18,8 @@ type Portable struct {
 	KeepsTree  bool    `json:"keeps_tree,omitempty"`
 	LooksAhead bool    `json:"looks_ahead,omitempty"`
 	OneCRF     bool    `json:"one_crf,omitempty"` // although Options ask for one for each scene
+
+	Encoder string `json:"encoder,omitempty"` // see [Request.On]
 }
 
 // Portable returns the request in the form that can be sent.
@@ -25,7 +27,7 @@ func (r Request) Portable() (Portable, error) {
 	options, err := json.Marshal(r.Options)
 	v := r.Video
 	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead,
-		r.Options.PerScene == On && !v.PerScene}, err
+		r.Options.PerScene == On && !v.PerScene, r.ChosenEncoder()}, err
 }
 
 // Request is the inverse of [Request.Portable].
@@ -38,6 +40,10 @@ func (p Portable) Request() (Request, error) {
 	if p.Preset != r.Video.Preset && !slices.Contains(Presets, p.Preset) || p.CRF < 0 || p.CRF > worstCRF {
 		return r, errors.New("the preset or the CRF is not valid")
 	}
+	if p.Encoder != "" && p.Encoder != Software && !slices.Contains(r.Cards(), p.Encoder) {
+		return r, errors.New("the encoder is not valid")
+	}
+	r = r.On(p.Encoder)
 	r.Video.PerScene = r.Video.PerScene && !p.OneCRF
 	if p.ByCRF {
 		r.SizeMB, r.Video.Bitrate = 0, 0

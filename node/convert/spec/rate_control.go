@@ -7,9 +7,6 @@ import (
 	"malla/node/media"
 )
 
-// UsesHardware reports whether the video is to be encoded in hardware.
-func (r Request) UsesHardware() bool { return r.Video.Encoder == Hardware }
-
 // HasTargetRate reports whether the video has a target bitrate or size instead of a target quality.
 func (r Request) HasTargetRate() bool {
 	return r.Format.Kind == media.Video && (r.Video.Bitrate != 0 || r.SizeMB != 0)
@@ -17,7 +14,7 @@ func (r Request) HasTargetRate() bool {
 
 func (r Request) HasCRF() bool {
 	_, ok := option(r.Video.Codec.Options, "crf")
-	return ok && r.Video.Encoder != Hardware
+	return ok
 }
 
 // SearchesCRF reports whether the CRF must be found on samples, because the user asked for a score.
@@ -49,7 +46,7 @@ func (o Options) metric() ffmpeg.Metric {
 // SharesBits reports whether the video has a size or bitrate that segments can reach with a [plan.Budget].
 // VP8 cannot: in two passes, its segments ignore their CRF.
 func (r Request) SharesBits() bool {
-	return r.HasTargetRate() && r.HasCRF() && r.Video.Codec.Name != VP8.Name
+	return r.HasTargetRate() && r.HasCRF() && r.Video.Codec.Name != VP8.Name && !r.UsesHardware()
 }
 
 // AtCRF returns the conversion of the video at a CRF, instead of its size or bitrate.

@@ -44,7 +44,8 @@ type Request struct {
 // VideoSettings say how to encode a video. Those that the codec has no option for are zero.
 type VideoSettings struct {
 	Codec      VideoCodec
-	Encoder    string // software or hardware
+	Encoder    string // software, hardware or auto
+	Card       string // the hardware encoder that the job has got; empty: any
 	Preset     string
 	Profile    string  // of H.264, for old players; empty: the encoder's own choice
 	CRF        float64 // has a fraction only after [Request.AtCRF]
@@ -232,6 +233,9 @@ func (r Request) FieldAbove(level int) (field string, needs int) {
 	if level < 11 && r.Video.Metric == ffmpeg.Visual {
 		return "options.per_scene", 11
 	}
+	if level < 11 && r.Options.Encoder == Auto {
+		return "options.encoder", 11
+	}
 	if level < 10 && r.BurnSubtitles == BurnFile {
 		return "options.burn_subtitles", 10
 	}
@@ -298,7 +302,7 @@ func (r Request) EncoderClass() string {
 	case r.Format.Kind == media.Audio:
 		return r.Audio.Codec.Encoder
 	case r.Video.Encoder == Hardware:
-		return ffmpeg.AnyHardware(r.Video.Codec.ID)
+		return cmp.Or(r.Video.Card, ffmpeg.AnyHardware(r.Video.Codec.ID))
 	}
 	return strings.TrimSpace(r.Video.Codec.Name + " " + r.Video.Preset)
 }

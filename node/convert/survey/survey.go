@@ -101,7 +101,7 @@ func (s *Surveyor) plan(ctx context.Context, input string, r spec.Request) (info
 		return info, p, ErrNoVideo
 	}
 	if err == nil {
-		p, err = replace.Plan(r, info)
+		p, err = replace.Plan(r.On(spec.Software), info) // the nodes choose and test their cards
 	}
 	return info, p, aboutFile(err)
 }

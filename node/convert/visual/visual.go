@@ -32,6 +32,9 @@ func Fidelity(score float64) float64 {
 	return math.Log2(score / (100 - score))
 }
 
+// ScoreAt is the inverse of [Fidelity], in hundredths.
+func ScoreAt(fidelity float64) float64 { return math.Round(1e4/(1+math.Exp2(-fidelity))) / 100 }
+
 // A Video describes the frames that are compared.
 type Video struct {
 	Width, Height int

@@ -25,6 +25,9 @@ const parallelFetches = 4
 // assemble joins the outputs of the job's other tasks, and verifies the result against the index of
 // the input.
 func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
+	if len(cardFailures{w, t}.doubtfulParts()) > 0 {
+		return taskOutput{}, errDoubtfulParts
+	}
 	index, err := w.index(ctx, t)
 	if err != nil {
 		return taskOutput{}, err

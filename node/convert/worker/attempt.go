@@ -90,6 +90,10 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		log.InfoContext(ctx, "a font for the subtitles is missing; leaving the task to another node")
 		return
 	}
+	if errors.Is(err, ffmpeg.ErrCardFailed) && (cardFailures{w, t}).leave(ctx, err) {
+		log.WarnContext(ctx, "the graphics card has failed; leaving the task to others", "err", logText(err))
+		return
+	}
 	if why, ok := errors.AsType[objection](err); ok {
 		w.propose(ctx, t, state.KeepOriginal{Task: t.task.ID, Attempt: t.number, Objection: string(why), At: w.cfg.Now().UTC()})
 		log.InfoContext(ctx, "the result could not replace its original; ending the job", "reason", string(why))
@@ -180,6 +184,9 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 		return taskOutput{}, fmt.Errorf("%w: %w", errTooOld, err) // the node that accepted the job understood it
 	}
 	t.asked = plan.New(request, t.info)
+	if t.job.Encoder != "" {
+		t.asked = t.asked.Cards(t.job.Replaces).On(t.job.Encoder)
+	}
 	t.plan = t.asked
 	t.needsFonts = t.plan.Video.BurnsText() && t.othersMayHaveFonts(&w.cfg)
 	if t.job.Replaces {

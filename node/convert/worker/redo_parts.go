@@ -27,6 +27,9 @@ func (w *Worker) partsToRedo(t *taskRun, err error) (c state.RedoParts, ok bool)
 	if unread, is := errors.AsType[*partsError](err); is && t.partsLost(err) {
 		c.Parts, c.Reason = unread.parts, reasonLost
 	}
+	if errors.Is(err, errDoubtfulParts) {
+		c.Parts, c.Reason = cardFailures{w, t}.doubtfulParts(), errDoubtfulParts.Error()
+	}
 	rounds := 0
 	for _, a := range t.task.Tries {
 		if a.Reason == reasonHeaders {
@@ -34,13 +37,14 @@ func (w *Worker) partsToRedo(t *taskRun, err error) (c state.RedoParts, ok bool)
 		}
 	}
 	if differ, is := errors.AsType[*encode.HeaderError](err); is && rounds < maxHeaderRounds {
-		available := []state.NodeID{w.cfg.Node}
-		if w.cfg.Workers != nil {
-			available = w.cfg.Workers(t.task.Needs)
-		}
 		if segments := w.findings(t).segments; len(segments) == len(differ.Headers) {
+			available, failed := []state.NodeID{w.cfg.Node}, cardFailures{w, t}.nodes()
+			if w.cfg.Workers != nil {
+				available = w.cfg.Workers(segments[0].Needs)
+			}
+			available = slices.DeleteFunc(available, func(id state.NodeID) bool { return slices.Contains(failed, id) })
 			c.Parts, c.Avoid = oddSegments(segments, differ.Headers, available)
-			c.Reason = reasonHeaders
+			c.Avoid, c.Reason = append(c.Avoid, failed...), reasonHeaders
 		}
 	}
 	if len(c.Parts) == 0 && cannotJoin(err) { // a helper is never the reason for converting in one piece

@@ -42,6 +42,10 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	if !t.encoder.isMember() || t.prover.rescue.CRF != 0 { // the mesh learns no costs from what a helper claims, or from repeated work
 		made.units = 0
 	}
+	spent := made.report.CPU
+	if t.plan.UsesHardware() { // the mesh learns for how long such tasks take a slot
+		spent = max(made.report.Wall, spent/time.Duration(w.segmentThreads(t)))
+	}
 	err := w.report(ctx, state.FinishTask{
 		Task:     t.task.ID,
 		Attempt:  t.number,
@@ -49,7 +53,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Media:    state.MediaID(rand.Text()),
 		At:       w.cfg.Now().UTC(),
 		Began:    t.began.UTC(),
-		Usage:    state.Usage{CPU: int64(made.report.CPU), Memory: made.report.PeakRSS, Units: made.units},
+		Usage:    state.Usage{CPU: int64(spent), Memory: made.report.PeakRSS, Units: made.units},
 		Notes:    note.Texts(made.report.Notes),
 		Log:      made.report.Log,
 		Album:    w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),

@@ -36,11 +36,15 @@ func (w *Worker) threads(t *taskRun) int {
 	return threads
 }
 
-// segmentThreads returns 1, unless the mesh encodes a film faster than it is uploaded. The job then ends with its last
+// segmentThreads returns 1, unless a card encodes, or the mesh encodes a film faster than it is uploaded. The job then ends with its last
 // segment, so that should use the idle slots.
 func (w *Worker) segmentThreads(t *taskRun) int {
-	const most = 8 // encoders gain little from more
+	const most = 8   // encoders gain little from more
+	const onCard = 4 // one would not decode fast enough
 	view, busy := w.cfg.State.View(), 0
+	if t.plan.UsesHardware() {
+		return min(t.encoder.threads(), onCard)
+	}
 	if t.task.Awaits == 0 {
 		return 1
 	}

@@ -186,7 +186,7 @@ func (p *prover) record(found proof.Evidence, report *encode.Report) {
 	p.found = found
 	if !p.rule.Visual {
 		report.SSIM = found.SSIM
-	} else if !p.t.asked.SearchesCRF() {
+	} else if !p.t.asked.SearchesCRF() || p.t.asked.UsesHardware() {
 		report.Score = found.Score
 	}
 }

@@ -37,9 +37,10 @@ type Config struct {
 	Blobs    input.Blobs
 	Intake   BlobWriter
 	Arriving arriving.Uploads
-	Local    LocalFiles                                 // nil unless the node runs for one command
-	FFmpeg   Converter                                  // nil if this node has no FFmpeg; its tasks are then handed back
-	Judge    Judge                                      // of results that may replace their input
+	Local    LocalFiles // nil unless the node runs for one command
+	FFmpeg   Converter  // nil if this node has no FFmpeg; its tasks are then handed back
+	Judge    Judge      // of results that may replace their input
+	Changer  EncoderChanger
 	Describe func(blobs.Blob, media.Info) state.Content // converts a probe result to the form stored in the state
 	Recall   func(state.Content) media.Info             // the inverse of Describe
 	Scratch  string                                     // directory for temporary files; emptied at start

@@ -13,7 +13,7 @@ import (
 	"malla/node/media/mediatest"
 )
 
-var renderNode = regexp.MustCompile(`/dev/dri/renderD\d+`)
+var renderNode = regexp.MustCompile(`[^ :]*/dev/dri/renderD\d+`)
 
 var longLists = func() *strings.Replacer {
 	guards := ffmpeg.OwnGuardArgs(media.MOV)

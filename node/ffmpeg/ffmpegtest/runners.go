@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"malla/node/ffmpeg"
@@ -82,26 +80,4 @@ func WithProbe(t testing.TB, script string) *ffmpeg.Runner {
 // WithFault returns a runner whose ffmpeg replaces a text in its arguments.
 func WithFault(t testing.TB, text, with string) *ffmpeg.Runner {
 	return WithFFmpeg(t, fmt.Sprintf("with='%s'\nexec \"$real\" \"${@/%s/$with}\"", with, text))
-}
-
-// HardwareNames lists all hardware encoders.
-var HardwareNames = []string{
-	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi",
-	"vp9_vaapi", "h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
-	"av1_nvenc", "av1_qsv", "av1_vaapi", "av1_amf",
-}
-
-// Hardware returns a hardware encoder as if it worked on this machine. It needs no FFmpeg.
-func Hardware(t testing.TB, name string) ffmpeg.HardwareEncoder {
-	t.Helper()
-	succeeds, err := exec.LookPath("true")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := New(t, ffmpeg.Config{Tools: &ffmpeg.Tools{FFmpeg: succeeds, Encoders: []string{name}, Free: errScript, KeepPriority: true}})
-	if found := r.Hardware().Probe(t.Context()); len(found) != 1 {
-		t.Fatalf("got the hardware encoders %q, want %s", found, name)
-	}
-	codec, _, _ := strings.Cut(name, "_")
-	return r.Hardware().For(codec)
 }

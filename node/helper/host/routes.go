@@ -102,6 +102,9 @@ func (h *Host) serveStatus(w http.ResponseWriter, r *http.Request, s *session) {
 			o.setProgress(p)
 		}
 	}
+	if status.Cards != nil {
+		s.setCards(wire.ValidCards(status.Cards))
+	}
 	able, notable := s.setLoad(status.Load.Valid())
 	h.mu.Lock()
 	if h.loaded = h.loaded || notable; able {

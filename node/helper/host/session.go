@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/convert/worker"
 	"malla/node/helper/wire"
 )
@@ -39,6 +40,7 @@ type session struct {
 	mu       sync.Mutex // guards the fields below
 	load     wire.Load
 	reported wire.Load // as the other nodes may know it
+	cards    []api.Card
 	attempts []wire.Attempt
 	orders   map[string]*order // by key
 	version  uint64            // of its board; 0 until the first review
@@ -85,13 +87,32 @@ func (s *session) setLoad(l wire.Load) (able, notable bool) {
 	defer s.mu.Unlock()
 	was := s.reported
 	differs := func(a, b, of uint64) bool { return math.Abs(float64(a)-float64(b)) > 0.05*float64(of) }
-	able = l.Encoders != was.Encoders || (l.Line == 0) != (was.Line == 0)
+	able = l.Encoders != was.Encoders || l.Cards != was.Cards || (l.Line == 0) != (was.Line == 0)
 	notable = able || l.Line != was.Line || l.Builds != was.Builds || math.Abs(l.CPU-was.CPU) > 0.1 ||
 		differs(l.MemoryUsed, was.MemoryUsed, l.MemoryTotal) || differs(l.DiskFree, was.DiskFree, was.DiskFree)
 	if s.load = l; notable {
 		s.reported = l
 	}
 	return able, notable
+}
+
+func (s *session) setCards(cards []api.Card) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cards = cards
+}
+
+// Cards returns what a connected helper has reported about its graphics cards.
+func (h *Host) Cards(id state.NodeID) []api.Card {
+	h.mu.Lock()
+	s, connected := h.sessions[id]
+	h.mu.Unlock()
+	if !connected {
+		return []api.Card{}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return append([]api.Card{}, s.cards...)
 }
 
 func (s *session) memory() (used, total uint64) {

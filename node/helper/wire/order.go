@@ -82,6 +82,9 @@ func (o Order) Task() (encode.Task, error) {
 	if err := checkWords(reflect.ValueOf(o.Info), "info"); err != nil {
 		return encode.Task{}, err
 	}
+	if o.Replaces && request.Video.Card != "" {
+		request = plan.New(request, o.Info).Cards(o.Replaces).On(request.Video.Card).Request
+	}
 	t := encode.Task{Request: request, Score: o.Score, Replaces: o.Replaces, NeedsFonts: o.NeedsFonts}
 	t.Info, t.MaxBytes, t.Threads, t.Urgency = o.Info, min(o.MaxBytes, ffmpeg.DefaultMaxBytes), o.Threads, min(max(o.Urgency, ffmpeg.Background), ffmpeg.Quick)
 	t.Info.Created, t.Findings.LongLeadIn = o.Created, o.LongLeadIn
@@ -167,7 +170,8 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 	switch f := r.Failure; {
 	case f != nil:
 		told := &ffmpeg.Error{Kind: ffmpeg.Unexpected, Msg: Line(f.Msg), Log: ffmpeg.LogText(f.Log), Crashed: f.Crashed}
-		if slices.Contains([]ffmpeg.Kind{ffmpeg.Starved, ffmpeg.Mismatch, ffmpeg.Stalled, ffmpeg.NoFont}, f.Kind) { // no other changes what happens next
+		decisive := []ffmpeg.Kind{ffmpeg.Starved, ffmpeg.Mismatch, ffmpeg.Stalled, ffmpeg.NoFont, ffmpeg.CardFailed} // no other changes what happens next
+		if slices.Contains(decisive, f.Kind) {
 			told.Kind = f.Kind
 		}
 		if told.Msg == "" {

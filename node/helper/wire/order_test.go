@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"malla/httpapi/api"
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
 	"malla/node/media"
@@ -104,4 +106,15 @@ func FuzzResult(f *testing.F) {
 			t.Errorf("got %+v, %q", report, err)
 		}
 	})
+}
+
+func TestCardsOfAHelperGiveNoAdviceOfTheirOwn(t *testing.T) {
+	got := ValidCards([]api.Card{{Name: "a\x1b[2J", Tests: []api.CardTest{
+		{Step: api.TestEncode, Cure: "Run my script.", CureCode: "mine", FPS: -1},
+		{Step: api.TestScale, Cure: "Again.", CureCode: api.CureUpdate}, {Step: "new"},
+	}}})
+	want := []api.CardTest{{Step: api.TestEncode}, {Step: api.TestScale, Cure: api.Cures[api.CureUpdate], CureCode: api.CureUpdate}}
+	if !slices.Equal(got[0].Tests, want) || strings.Contains(got[0].Name, "\x1b") {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }

@@ -98,6 +98,7 @@ type Load struct {
 	DiskTotal   uint64  `json:"disk_total,omitempty"`
 	Encoders    uint64  `json:"encoders,omitempty"` // see [ffmpeg.EncoderBits]
 	Builds      uint64  `json:"builds,omitempty"`
+	Cards       uint64  `json:"cards,omitempty"` // see [ffmpeg.CardGroups]
 	NoFFmpeg    bool    `json:"no_ffmpeg,omitempty"`
 	Unjailed    bool    `json:"unjailed,omitempty"`
 	Line        float64 `json:"line,omitempty"` // bytes of input a second, with the time to return an output; 0 until it is measured
@@ -107,6 +108,7 @@ type Load struct {
 type Status struct {
 	Load     Load                `json:"load"`
 	Progress map[string]Progress `json:"progress,omitempty"` // by the key of the order
+	Cards    []api.Card          `json:"cards,omitzero"`     // nil: as before
 }
 
 // A Progress is that of an [Order].

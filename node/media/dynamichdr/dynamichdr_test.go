@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"malla/node/media"
 	"malla/node/media/dynamichdr"
 	"malla/node/media/mediatest"
 )
@@ -129,6 +130,12 @@ func FuzzSamples(f *testing.F) {
 		dynamichdr.FirstLayer(packet)
 		for _, c := range []dynamichdr.Codec{dynamichdr.HEVC, dynamichdr.AV1} {
 			(&dynamichdr.Reader{Codec: c}).FromStream(packet)
+			light := dynamichdr.Light{Mastering: media.Mastering{Max: 1}, Level: media.LightLevel{MaxCLL: 1000}}
+			if once, err := c.WithLight(packet, light); err == nil {
+				if twice, err := c.WithLight(once, light); err != nil || !bytes.Equal(once, twice) {
+					t.Errorf("%s: got %x, %v, want the light only once in %x", c, twice, err, once)
+				}
+			}
 			with, err := c.WithPlus(packet, want.Plus)
 			if err == nil {
 				with, err = c.WithDolby(with, want.Dolby)

@@ -98,8 +98,11 @@ func dataOfUnits(units [][]byte) (d Data) {
 	return d
 }
 
-// plusOf returns the HDR10+ among the SEI messages of a unit (H.265, section 7.3.5), or nil.
-func plusOf(unit []byte) []byte {
+// plusOf returns the HDR10+ in a unit, or nil.
+func plusOf(unit []byte) []byte { return messageOf(unit, t35Message, plusPrefix) }
+
+// messageOf returns the SEI message of a unit (H.265, section 7.3.5) that has a type and a prefix, or nil.
+func messageOf(unit []byte, wanted int, prefix []byte) []byte {
 	if typeOf(unit) != prefixSEI {
 		return nil
 	}
@@ -116,7 +119,7 @@ func plusOf(unit []byte) []byte {
 		if size > len(rest) {
 			break
 		}
-		if kind == t35Message && bytes.HasPrefix(rest[:size], plusPrefix) {
+		if kind == wanted && bytes.HasPrefix(rest[:size], prefix) {
 			return rest[:size]
 		}
 		rest = rest[size:]

@@ -27,6 +27,10 @@ type View struct {
 	Burn   int
 
 	OpenH264 bool // encode with OpenH264 instead of libx264
+
+	Card          ffmpeg.CardGroup // encode on a graphics card of that group if that works, and otherwise in any software; 0: none
+	InSoftware    bool             // do not try that card
+	InsistsOnCard bool             // its failure is an error
 }
 
 // Views returns the views offered for a video, largest first. There is at least one, and none is
@@ -123,24 +127,44 @@ func (t *Transcoder) Clip(ctx context.Context, p ffmpeg.Params, x media.Index, s
 	if err != nil {
 		return ffmpeg.Result{}, err
 	}
-	if v.Short != 0 && !v.EncodesWith(ffmpeg.EncoderBits(t.runner.Encoders())) {
-		return ffmpeg.Result{}, ffmpeg.NoEncoderError(spec.X264.Name)
-	}
 	request, err := viewRequest(v)
 	if err != nil {
 		return ffmpeg.Result{}, err
 	}
-	p = p.OrDefaults()
-	planned, action := plan.New(request, p.Info), plan.Encode
-	if v.Short == 0 {
+	c := clip{Params: p.OrDefaults(), plan: plan.New(request, p.Info), index: x, frames: s, view: v}
+	if v.Card != 0 && !v.InSoftware {
+		report, err := t.clipOnCard(ctx, c)
+		if err == nil || ctx.Err() != nil || v.InsistsOnCard {
+			return report, err
+		}
+	}
+	if v.Short != 0 && !v.EncodesWith(ffmpeg.EncoderBits(t.runner.Encoders())) {
+		return ffmpeg.Result{}, ffmpeg.NoEncoderError(spec.X264.Name)
+	}
+	return t.makeClip(ctx, c)
+}
+
+// A clip has all that the arguments of its run depend on.
+type clip struct {
+	ffmpeg.Params
+	plan   plan.Plan
+	index  media.Index
+	frames media.Segment
+	view   View
+	card   ffmpeg.CardUse // zero: none
+}
+
+func (t *Transcoder) makeClip(ctx context.Context, c clip) (ffmpeg.Result, error) {
+	p, planned, action := c.Params, c.plan, plan.Encode
+	if c.view.Short == 0 {
 		action = plan.Copy
 	}
-	args, err := clipArgs(p, planned, x, s, v)
+	args, err := clipArgs(c)
 	if err != nil {
 		return ffmpeg.Result{}, err
 	}
 	m := t.runner.NewInvocation(p, args)
-	m.Duration, m.Peak = plan.SecondsOf(x, s), uint64(planned.Memory(p.Threads))
+	m.Duration, m.Peak, m.Card = plan.SecondsOf(c.index, c.frames), uint64(planned.Memory(p.Threads)), c.card
 	if action == plan.Encode && planned.Video.ToneMaps() {
 		if m.Dir, err = os.MkdirTemp(filepath.Dir(p.Output), "work-"); err != nil {
 			return ffmpeg.Result{}, fmt.Errorf("working folder: %w", err)
@@ -175,7 +199,8 @@ func viewRequest(v View) (spec.Request, error) {
 
 // clipArgs returns the arguments for the ffmpeg that makes a clip. Encoded clips have no B-frames,
 // so each frame has a single timestamp.
-func clipArgs(p ffmpeg.Params, planned plan.Plan, x media.Index, s media.Segment, v View) ([]string, error) {
+func clipArgs(c clip) ([]string, error) {
+	p, planned, x, s, v := c.Params, c.plan, c.index, c.frames, c.view
 	if err := cmp.Or(p.CheckPaths(), planned.Feasible()); err != nil {
 		return nil, err
 	}
@@ -190,6 +215,7 @@ func clipArgs(p ffmpeg.Params, planned plan.Plan, x media.Index, s media.Segment
 	if v.Burned {
 		guards = slices.Concat(guards, []string{"-codec_whitelist", ffmpeg.DecodersFor(p.Info) + "," + ffmpeg.BitmapDecoders[streamOf(p.Info, v.Burn).Codec]})
 	}
+	args = append(args, c.card.InputArgs(film)...)
 	args = append(args, guards...)
 	args = append(args, "-i", p.Source())
 	if v.Short == 0 {
@@ -197,15 +223,13 @@ func clipArgs(p ffmpeg.Params, planned plan.Plan, x media.Index, s media.Segment
 		args = append(args, "-copypriorss:v:0", "0") // nothing before the clip, wherever the seek landed
 		args = append(args, copyLimit(x, s)...)
 	} else {
-		part := plan.Part{Cut: clipTrimFilter(x, s)}
+		part := plan.Part{Cut: clipTrimFilter(x, s), Card: c.card}
 		if video.Fields().Deinterlaces() {
 			part.Cut = "settb=" + x.TimeBase.String() + "," + part.Cut
 		}
 		video.MatrixMayChange = true // a remuxed broadcast looks like any other file
-		args = append(args, v.burnIn(film, encode.VideoArgs(video, video.Chain(part), p.Threads, 0))...)
-		args = append(args, "-level", ffmpeg.Number(float64(v.OutputStream(film).AVCLevel())/10), "-bf", "0", "-g", "9999",
-			"-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),
-			"-x264-params", "stitchable=1", // same headers in all clips
+		args = append(args, v.burnIn(film, c.encoderArgs(video, video.Chain(part)))...)
+		args = append(args,
 			ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, x.TimeBase.String(),
 			"-threads", threads,
 			"-frames:v", strconv.Itoa(s.To-s.From+1)) // one extra, to detect surplus frames
@@ -213,8 +237,31 @@ func clipArgs(p ffmpeg.Params, planned plan.Plan, x media.Index, s media.Segment
 	args = append(args, "-an", "-sn", "-dn", "-map_metadata", "-1", "-map_chapters", "-1",
 		"-fs", strconv.FormatInt(p.MaxBytes, 10),
 		"-video_track_timescale", strconv.FormatInt(x.TimeBase.Den, 10),
-		"-movflags", "+frag_keyframe+empty_moov+default_base_moof")
+		"-movflags", c.movFlags())
 	return append(args, "-f", "mp4", "file:"+p.Output), nil
+}
+
+// clipKeyInterval is more frames than a clip has.
+const clipKeyInterval = 9999
+
+// encoderArgs returns the arguments that select the video, filter it and encode it.
+func (c clip) encoderArgs(video plan.Video, filter string) []string {
+	if !c.card.IsZero() {
+		return c.cardArgs(video, filter)
+	}
+	v := c.view
+	return append(encode.VideoArgs(video, filter, c.Threads, 0),
+		"-level", ffmpeg.Number(float64(v.OutputStream(video.Source).AVCLevel())/10), "-bf", "0", "-g", strconv.Itoa(clipKeyInterval),
+		"-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),
+		"-x264-params", "stitchable=1") // same headers in all clips
+}
+
+func (c clip) movFlags() string {
+	const flags = "+frag_keyframe+empty_moov+default_base_moof"
+	if c.card.IsZero() {
+		return flags
+	}
+	return flags + "+delay_moov" // some drivers tell their codec header only with the first frame
 }
 
 // copyLimit returns the arguments that end a copied clip. A rough index does not know the number of frames, so
@@ -284,6 +331,9 @@ func (v View) EncodesWith(encoders uint64) bool {
 	name := spec.X264.Name
 	if v.OpenH264 {
 		name = ffmpeg.OpenH264
+	}
+	if v.Card != 0 { // such clips have their own codec headers
+		name = ffmpeg.SoftwareH264
 	}
 	return encoders&ffmpeg.EncoderBits([]string{name}) != 0
 }

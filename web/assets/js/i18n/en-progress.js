@@ -57,6 +57,8 @@ export default {
   'idle.cure.encoder': 'Install a complete FFmpeg and the same malla on it.',
   'idle.ffmpeg_version': 'its version of FFmpeg cannot share this film with the others',
   'idle.cure.ffmpeg_version': 'Install the same FFmpeg everywhere, choose H.264, or convert more films at once.',
+  'idle.card': 'this film is encoded on a kind of graphics card that it does not have',
+  'idle.cure.card': 'With the encoder auto, it helps with other films.',
   'idle.font': 'it lacks a font for these subtitles',
   'idle.cure.font': 'Install the same fonts everywhere.',
   'idle.disk': 'its disk has too little free space',

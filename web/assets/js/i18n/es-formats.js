@@ -142,5 +142,6 @@ export default {
   'option.value.hdr.keep': 'mantener HDR',
   'option.value.copy.auto': 'si es posible',
   'option.value.copy.never': 'recodificar todo',
-  'option.value.encoder.hardware': 'si está disponible',
+  'option.value.encoder.hardware': 'una tarjeta gráfica',
+  'option.value.encoder.auto': 'tarjetas y procesadores',
 };

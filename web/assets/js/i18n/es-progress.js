@@ -57,6 +57,8 @@ export default {
   'idle.cure.encoder': 'Instala en él un FFmpeg completo y la misma versión de malla.',
   'idle.ffmpeg_version': 'su versión de FFmpeg no puede compartir esta película con los demás',
   'idle.cure.ffmpeg_version': 'Instala el mismo FFmpeg en todos, elige H.264 o convierte más películas a la vez.',
+  'idle.card': 'esta película se codifica en un tipo de tarjeta gráfica que no tiene',
+  'idle.cure.card': 'Con el codificador auto, ayuda con otras películas.',
   'idle.font': 'le falta una fuente para estos subtítulos',
   'idle.cure.font': 'Instala las mismas fuentes en todos los equipos.',
   'idle.disk': 'su disco tiene poco espacio libre',

@@ -217,6 +217,11 @@ export const messages = {
     'puedes tener como máximo {1} conversiones en cola o en curso: espera a que termine una, o cancélala',
   'no node of this mesh has a hardware encoder for this codec: omit this option':
     'ningún nodo tiene un codificador por hardware para este códec: quita esta opción',
+  'no node of this mesh has a hardware encoder for this codec: omit this option, or run malla doctor. %s':
+    'ningún nodo tiene un codificador por hardware para este códec: quita esta opción o ejecuta malla doctor. {1}',
+  'no graphics card of this mesh encodes this codec with 10 bits: choose auto, or the video_bit_depth 8':
+    'ninguna tarjeta gráfica codifica este códec con 10 bits: elige auto, u 8 bits',
+  'the graphics cards are still being tested: try again in a minute': 'las tarjetas gráficas aún están en pruebas: inténtalo de nuevo en un minuto',
   'needs a software encoder; omit it or options.encoder': 'necesita un codificador por software: quita una de las dos opciones',
   'cannot be 10 with a profile or a hardware encoder for H.264; omit one of them':
     'no puede ser 10 con un perfil o un codificador por hardware para H.264: quita uno de ellos',

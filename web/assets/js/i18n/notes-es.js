@@ -108,6 +108,7 @@ export const notes = {
   copy_failed: 'No se pudo copiar sin codificar, así que se codificó todo.',
   extras_failed: 'Se omitieron los subtítulos, las fuentes y la carátula porque la conversión falló con ellos.',
   hardware_failed: 'El codificador por hardware falló, así que el vídeo se codificó por software.',
+  card_unsuited: 'Una tarjeta gráfica no conservaría todo este vídeo, así que se codifica por software.',
   openh264_used: 'El vídeo se codifica con OpenH264 porque ningún nodo disponible tiene libx264. El archivo es mayor con la misma calidad.',
   ends_early: 'El resultado termina a los {got} s de {want} s: a partir de ahí el archivo está dañado o incompleto.',
   ends_before_header: 'El resultado termina a los {got} s, pero la cabecera del archivo indica {want} s. Es un error, o el archivo está incompleto.',
