@@ -426,6 +426,7 @@ export const uncopied = (/** @type {string} */ id) => call(`/sources/${enc(id)}/
 /** Stops serving an external folder. force: even if files are lost. */
 export const removeSource = (/** @type {string} */ id, /** @type {boolean} */ force) => call(`/sources/${enc(id)}?force=${force}`, { method: 'DELETE' });
 export const changeNode = (/** @type {string} */ id, /** @type {object} */ to) => call(`/nodes/${enc(id)}`, { method: 'PATCH', json: to });
+export const listCards = (/** @type {string} */ id) => call(`/nodes/${enc(id)}/cards`);
 export const drainNode = (/** @type {string} */ id) => call(`/nodes/${enc(id)}/drain`, { method: 'POST' });
 export const undrainNode = (/** @type {string} */ id) => call(`/nodes/${enc(id)}/drain`, { method: 'DELETE' });
 /** Removes a node from the mesh permanently. force: even if files are lost. */

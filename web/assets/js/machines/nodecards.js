@@ -9,6 +9,7 @@ import { h } from '../../vendor/preact/preact.js';
 import { useSignal } from '../../vendor/preact/signals.js';
 import { canRemoveNodes } from './findings.js';
 import { ago, bytes, decimal, percent, span } from '../format.js';
+import { GraphicsCards } from './graphicscards.js';
 import { has, t, tn } from '../i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { place } from './meshlayout.js';
@@ -177,6 +178,7 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
     hasIdleNote(node) && node.idle && h('p', { class: 'notice node-idle' }, idleText(name, node.idle)),
     node.hours && h('p', { class: 'small muted node-hours' }, t('node.hours.are', { hours: node.hours, zone: node.time_zone ?? '' })),
     !isGone && h(Meters, { node }),
+    !isGone && isAdmin && h(GraphicsCards, { name }),
     h('footer', { class: 'small muted' },
       h('span', null, t('node.conversions', { done: decimal(node.conversions_success), failed: decimal(node.conversions_failed) })),
       node.updated_at && h('span', null, ago(node.updated_at))),
