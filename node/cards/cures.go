@@ -62,7 +62,7 @@ var symptoms = []struct {
 	{regexp.MustCompile(`CUDA_ERROR_OPERATING_SYSTEM`), api.CureNVIDIARoot},
 	{regexp.MustCompile(`cuInit\(0\) failed`), api.CureNVIDIAStart},
 	{regexp.MustCompile(`incompatible client key|(?i:out.of.memory)`), api.CureBusy},
-	{regexp.MustCompile(`Failed to initialise VAAPI|No VA display|amfrt`), ""},
+	{regexp.MustCompile(`Failed to initialise VAAPI|No VA display|Device creation failed|amfrt`), ""},
 	{regexp.MustCompile(`MFX session|MFX.*unsupported`), api.CureQuickSync},
 	{regexp.MustCompile(`No such filter|Unrecognized (option|hwaccel)|Unknown decoder|Option .*not found`), api.CureFFmpeg},
 	{regexp.MustCompile(`(?i)No capable devices|No usable encoding|not support|unsupported|doesn't support|No support for|qscale not available|` +
@@ -120,7 +120,8 @@ func logOf(err error) string {
 }
 
 // emptyLine matches the lines of a log that only say that something has failed.
-var emptyLine = regexp.MustCompile(`^(|exit status \d+|FFmpeg could not convert the file\.|The file is damaged.*|The conversion needs more memory.*|libva info.*)$`)
+var emptyLine = regexp.MustCompile(`^(|exit status \d+|FFmpeg could not convert the file\.|The file is damaged.*|The conversion needs more memory.*|` +
+	`libva info.*|Error (initializing output stream|parsing global options).*)$`)
 
 // reasonOf returns the first lines of an error that tell something.
 func reasonOf(err error) string {

@@ -79,7 +79,7 @@ func (e *exam) within(ctx context.Context, most float64, r recipe, steps ffmpeg.
 
 func checkLevels(levels, most float64) error {
 	if levels > most {
-		return unlike("Its pictures differ from those of software by %.2g levels, and %.2g are allowed.", levels, most)
+		return unlike("Its pictures differ from those of software by %.1f levels, and %g are allowed.", levels, most)
 	}
 	return nil
 }

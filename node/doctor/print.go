@@ -45,7 +45,7 @@ func (p *page) line(ok bool, text string, details ...string) {
 	}
 }
 
-// section writes tests. It says each cure once, after the tests in a row that need it.
+// section writes tests. It says each reason and cure once, after the tests in a row that have it.
 func (p *page) section(title string, tests []api.CardTest) {
 	p.WriteString("\n" + title + "\n")
 	for i, t := range tests {
@@ -53,7 +53,14 @@ func (p *page) section(title string, tests []api.CardTest) {
 		if t.FPS > 0 {
 			text += fmt.Sprintf(": %g frames of 1080p a second", t.FPS)
 		}
-		if i+1 < len(tests) && tests[i+1].Cure == t.Cure {
+		var next api.CardTest
+		if i+1 < len(tests) {
+			next = tests[i+1]
+		}
+		if next.Reason == t.Reason {
+			t.Reason = ""
+		}
+		if next.Cure == t.Cure {
 			t.Cure = ""
 		}
 		p.line(t.Passed, text, t.Reason, t.Cure)

@@ -50,18 +50,18 @@ function GraphicsCard({ card: { name, testing, tests } }) {
   return h('details', { class: 'graphics-card small', 'data-state': state },
     h('summary', null, h('bdi', null, name), ' ', h('span', { class: `badge ${badgeClasses[state]}` }, t('graphics.' + state))),
     works && h('p', { class: 'muted' }, t('graphics.tip')),
-    h('ul', null, tests.map((test, i) => h(Result, { key: i, test, saysCure: tests[i + 1]?.cure !== test.cure }))));
+    h('ul', null, tests.map((test, i) => h(Result, { key: i, test, next: tests[i + 1] }))));
 }
 
 /** @type {Record<string, string>} */
 const badgeClasses = { testing: 'info', works: 'good', fails: 'warn' };
 
-/** @param {{test: Test, saysCure: boolean}} props saysCure: the next test has another one */
-function Result({ test: { step, passed, encoder = '', codec = '', bit_depth: bits = 8, fps, reason, cure_code: code, cure }, saysCure }) {
+/** A test. It leaves a reason or cure to the next one if that has the same. @param {{test: Test, next?: Test}} props */
+function Result({ test: { step, passed, encoder = '', codec = '', bit_depth: bits = 8, fps, reason, cure_code: code, cure }, next }) {
   const what = t('graphics.step.' + step, { encoder, codec: codec.toUpperCase() });
   const outcome = fps ? t('graphics.fps', { fps: decimal(fps) }) : t(passed ? 'graphics.works' : 'graphics.fails');
   return h('li', { 'data-passed': String(passed) },
     h('span', null, bits > 8 ? t('graphics.bits', { what, bits }) : what), h('span', { class: passed ? 'muted' : '' }, outcome),
-    reason && h('code', null, reason),
-    cure && saysCure && h('p', { class: 'notice' }, has('graphics.cure.' + code) ? t('graphics.cure.' + code) : cure));
+    reason && reason !== next?.reason && h('code', null, reason),
+    cure && cure !== next?.cure && h('p', { class: 'notice' }, has('graphics.cure.' + code) ? t('graphics.cure.' + code) : cure));
 }
