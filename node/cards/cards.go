@@ -54,6 +54,8 @@ func (b *Bench) Close() error { return os.RemoveAll(b.dir) }
 type Result struct {
 	ffmpeg.Abilities
 	Tests []api.CardTest
+
+	partial bool // only its encoders have been tested so far
 }
 
 // Report returns the result for users.
@@ -80,7 +82,7 @@ func (b *Bench) Test(ctx context.Context, before Result, encodersKnown func(Resu
 	e.Card = before.Card
 	e.testEncoders(ctx)
 	if encodersKnown != nil {
-		encodersKnown(Result{e.Abilities, slices.Clone(e.Tests)})
+		encodersKnown(Result{Abilities: e.Abilities, Tests: slices.Clone(e.Tests), partial: len(e.Encoders) > 0})
 	}
 	if len(e.Encoders) > 0 {
 		e.testSteps(ctx)

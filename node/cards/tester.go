@@ -62,7 +62,7 @@ func (t *Tester) Reports() []api.Card {
 	all := []api.Card{}
 	for _, r := range t.results {
 		report := r.Report()
-		report.Testing = t.pending[r.Card.Name]
+		report.Testing = t.pending[r.Card.Name] || r.partial
 		all = append(all, report)
 	}
 	return all
