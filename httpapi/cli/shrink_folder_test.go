@@ -308,6 +308,10 @@ func TestShrinkDryRunChangesNothing(t *testing.T) {
 	r.film("films/Lean.mkv", "-c:v libx264 -crf 40")
 	before := r.contents("films")
 	out, said, code := r.run("", "shrink", r.at("films"), "--dry-run")
+	withCard, _, _ := r.run("", "shrink", r.at("films/Fat.mkv"), "--dry-run", "--encoder", "hardware")
+	if !strings.Contains(withCard, "kB to about") {
+		t.Errorf("with a card: got %q, want the estimate of the processor", withCard)
+	}
 	for _, want := range []string{`Fat.mkv: \d+ kB to about \d+ kB`, `Lean.mkv: the result would probably have`, `Found 2 films`, `Would shrink 1 film`} {
 		if !regexp.MustCompile(want).MatchString(out+said) || code != exit.Done || !maps.Equal(r.contents("films"), before) {
 			t.Errorf("got code %d and\n%s%s\nwant %q", code, out, said, want)

@@ -34,6 +34,7 @@ type Result struct {
 
 	Codec         string    `json:"codec,omitempty"`
 	RemovedTracks []string  `json:"removed_tracks,omitempty"`
+	Encoder       string    `json:"encoder,omitempty"` // if a graphics card was allowed
 	Score         float64   `json:"score,omitzero"`
 	Original      string    `json:"original,omitempty"`
 	KeptUntil     time.Time `json:"kept_until,omitzero"`
@@ -238,7 +239,7 @@ func (r *reporter) shrunk(f *film, k originals.Kept, original string, job api.Jo
 	r.total.add(f.size, k.Result.Size)
 	result := Result{
 		Path: f.path, NewPath: f.newPath, Status: "shrunk", Size: f.size, NewSize: k.Result.Size,
-		Codec: f.Codec, RemovedTracks: f.Removes, Score: job.Score, Original: original,
+		Codec: f.Codec, RemovedTracks: f.Removes, Score: job.Score, Encoder: job.Encoder, Original: original,
 	}
 	if original != "" {
 		result.KeptUntil = k.Until
@@ -248,7 +249,11 @@ func (r *reporter) shrunk(f *film, k originals.Kept, original string, job api.Jo
 
 	r.batch.InputSize, r.batch.OutputSize = r.total.InputSize, r.total.OutputSize
 	r.leave(f)
-	r.print(result, r.out.Stdout, fmt.Sprintf("%s: %s to %s%s", f.path, console.Size(f.size), console.Size(k.Result.Size), changesOf(f)))
+	changes := changesOf(f)
+	if job.Encoder != "" {
+		changes = " with " + job.Encoder + changes
+	}
+	r.print(result, r.out.Stdout, fmt.Sprintf("%s: %s to %s%s", f.path, console.Size(f.size), console.Size(k.Result.Size), changes))
 }
 
 func (r *reporter) restored(k originals.Kept, result, path string) {

@@ -213,6 +213,9 @@ func (r *reporter) converted(pair filePair, job *api.Job) {
 	if quality := outcome.QualityText(*job); quality != "" {
 		r.notice("  Quality: " + quality)
 	}
+	if job.Encoder != "" {
+		r.notice("  Encoder: " + job.Encoder)
+	}
 	for _, note := range outcome.NotesOf(*job) {
 		r.addNote(pair, outcome.LabelNote, note.Text)
 	}

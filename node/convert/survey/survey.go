@@ -101,7 +101,10 @@ func (s *Surveyor) plan(ctx context.Context, input string, r spec.Request) (info
 		return info, p, ErrNoVideo
 	}
 	if err == nil {
-		p, err = replace.Plan(r.On(spec.Software), info) // the nodes choose and test their cards
+		p, err = replace.Plan(r, info)
+	}
+	if err == nil && p.AllowsCard() { // only nodes test their cards
+		p = p.With(p.On(spec.Software))
 	}
 	return info, p, aboutFile(err)
 }
