@@ -46,7 +46,7 @@ func outcomes(tests []api.CardTest) string {
 }
 
 func TestCardThatWorksPassesEverything(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	got := testCard(t, ffmpegtest.NewCard(t, "h264_vaapi", "hevc_vaapi"), smallHeight, Abilities)
 	const want = "h264_vaapi; hevc_vaapi; hevc_vaapi, 10 bits; decode h264; decode hevc; decode hevc, 10 bits; scale; tone mapping; playback"
 	if outcomes(got.Tests) != want || len(got.Encoders) != 3 || len(got.Decodes) != 3 || !got.Scales || got.ToneMaps != ffmpeg.Alike {

@@ -72,7 +72,7 @@ func TestHardwareConvertsWithEachEncoder(t *testing.T) {
 	suite.Slow(t)
 	for _, name := range ffmpegtest.HardwareNames {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "h264_nvenc", "hevc_qsv", "vp9_vaapi")
+			suite.LongExcept(t, "h264_nvenc", "hevc_qsv")
 			card := ffmpegtest.NewCard(t, name)
 			r := card.Proven(ffmpeg.Config{})
 			codec, _, _ := strings.Cut(name, "_")
@@ -126,11 +126,11 @@ func TestHardwareThatMisbehavesGivesWayToSoftware(t *testing.T) {
 	suite.Slow(t)
 	for _, fault := range []ffmpegtest.Switch{ffmpegtest.Fails, ffmpegtest.Hangs, ffmpegtest.WrongPictures, ffmpegtest.Pads, ffmpegtest.LargeOnly} {
 		t.Run(string(fault), func(t *testing.T) {
+			suite.LongExcept(t, "wrong_pictures", "pads")
 			card := ffmpegtest.NewCard(t, "h264_vaapi")
 			task := cardTask(t, keyedFilm(t), "mp4", `,"preset":"ultrafast"`)
 			limits, knownAtOnce := ffmpeg.Limits{}, fault == ffmpegtest.Pads || fault == ffmpegtest.LargeOnly
 			if fault == ffmpegtest.Hangs {
-				suite.Long(t)
 				limits.Stall = 16 * time.Second
 			}
 			if card.OnFor(fault, task.Input); knownAtOnce {
@@ -181,7 +181,7 @@ func TestHardwareStepsFallBackOneByOne(t *testing.T) {
 		want         []string
 	}{{"nothing", "^$", steps}, {"tone mapping", steps[2], steps[:2]}, {"scaling", steps[1], []string{steps[0], steps[2]}}, {"decoding", steps[0], nil}} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.LongExcept(t, "nothing", "scaling")
+			suite.LongExcept(t, "nothing")
 			card := ffmpegtest.NewCard(t, "h264_vaapi")
 			card.OnFor(ffmpegtest.Fails, row.broken)
 			if !convertOnCard(t, card.Proven(ffmpeg.Config{}), cardTask(t, lightFilm(t), "mp4", `,"resolution":"240p"`)) {

@@ -17,6 +17,7 @@ import (
 )
 
 func TestCardsThatAgreeShareAFilmAndSurviveADeadNode(t *testing.T) {
+	suite.Long(t)
 	cards := []*ffmpegtest.Card{ffmpegtest.NewCard(t, "h264_nvenc"), ffmpegtest.NewCard(t, "h264_nvenc"), ffmpegtest.NewCard(t, "h264_nvenc")}
 	cards[0].On(ffmpegtest.OtherHeader)
 	m := nodetest.New(t, 3, withCards(cards...))
@@ -45,6 +46,7 @@ func TestCardsThatAgreeShareAFilmAndSurviveADeadNode(t *testing.T) {
 }
 
 func TestCardThatBreaksInAFilmLeavesItToSoftware(t *testing.T) {
+	suite.Long(t)
 	card := ffmpegtest.NewCard(t, "h264_vaapi")
 	m := nodetest.New(t, 1, withCards(card), func(_ int, cfg *node.Config) { cfg.Slots, cfg.CardSlots = 3, 3 })
 	ana := m.Node(0).User("ana")
