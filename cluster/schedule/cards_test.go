@@ -104,3 +104,14 @@ func TestEncoderBalancerMovesOnlyWhatGains(t *testing.T) {
 		}
 	}
 }
+
+func TestEncoderBalancerDoesNotWaitForAHelperThatAJobForbids(t *testing.T) {
+	m, laptop := upgraded(t), cardNode("pc", 7)
+	laptop.Helper = true
+	m.do(state.AddJob{ID: "f", Owner: "ana", Media: "of-ana", Format: "mp4", Encoder: "card", Temporary: true, Replacement: &state.Replacement{},
+		Tasks: []state.NewTask{{ID: "f-1", Kind: state.Convert, Cost: 60, Needs: onCard}}, At: now})
+	moves := new(EncoderBalancer).Moves(m.s.View(), withCards(plainNode("n1"), laptop), choices{}, now)
+	if len(moves) != 1 || moves[0].To != "software" {
+		t.Errorf("got %+v, want a move to software", moves)
+	}
+}

@@ -82,6 +82,8 @@ func (b *EncoderBalancer) Moves(v *state.View, m Mesh, e Encoders, now time.Time
 		var move Move
 		switch {
 		case j.left == 0 || len(others) == 0:
+		case r.slots(j, j.task.Needs) == 0 && r.isOnlyLent(j):
+			move = Move{To: others[0].Encoder, Reason: "only convert-only nodes have that encoder, and the job does not allow them"}
 		case r.slots(j, j.task.Needs) == 0:
 			b.stranded[j.ID] = cmp.Or(since[j.ID], now)
 			move = j.leaveMissing(others, e.IsGone(j.task.Needs), now.Sub(b.stranded[j.ID]))
@@ -173,6 +175,12 @@ func (r round) slots(j cardJob, needs uint64) (sum int) {
 		sum += r.slotsFor(c, &state.Task{Job: j.ID, Needs: needs})
 	}
 	return sum
+}
+
+// isOnlyLent reports whether a job that has not begun has its encoder because of a helper that it must not use.
+func (r round) isOnlyLent(j cardJob) bool {
+	hasEncoder := func(c *candidate) bool { return c.Helper && c.hasEncoders(j.task.Needs) }
+	return !j.begun && !mayInvolveHelpers(j.Job, r.view) && slices.ContainsFunc(r.nodes, hasEncoder)
 }
 
 // hasCard reports whether a node has a card for a job.

@@ -40,7 +40,11 @@ func (p *Planner) chooseEncoder(ctx context.Context, item *state.Media, d *draft
 
 	cards := d.plan.Cards(d.replaces)
 	suitable := suitableCards(d.plan, d.replaces)
-	chosen, pending := p.awaitAny(ctx, suitable, func(name string) uint64 { return cardBits(cards.On(name)) })
+	counted := ffmpeg.CardBits()
+	if d.plan.Options.Encoder == spec.Auto || d.replaces { // an older convert-only node can do neither
+		counted |= encoderBit(ffmpeg.Preserves)
+	}
+	chosen, pending := p.awaitAny(ctx, suitable, func(name string) uint64 { return cards.On(name).Needs().Bits() & counted })
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -92,9 +96,6 @@ func suitableCards(p plan.Plan, replaces bool) []string {
 }
 
 func encoderBit(name string) uint64 { return ffmpeg.EncoderBits([]string{name}) }
-
-// cardBits returns what a conversion needs of a card.
-func cardBits(p plan.Plan) uint64 { return p.Needs().Bits() & ffmpeg.CardBits() }
 
 // anyHas reports whether one of the nodes is known to have all encoders in needs.
 func anyHas(nodes []uint64, needs uint64) bool {
