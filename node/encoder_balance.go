@@ -24,7 +24,6 @@ func (l *leader) balanceEncoders(ctx context.Context) {
 				l.log.Warn("cannot give a job to another encoder", "job", job.ID, "err", err)
 				continue
 			}
-			change.Avoid = move.Avoid
 			l.log.Info("giving a job to another encoder", "job", job.ID, "from", job.Encoder, "to", move.To, "why", move.Reason)
 			l.propose(ctx, change)
 		}

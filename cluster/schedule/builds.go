@@ -33,6 +33,7 @@ func (p *planner) barredFrom(k *state.Task, l loan) map[state.NodeID]bool {
 	})
 	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
 	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
+	allowed = preferring(allowed, func(c *candidate) bool { return !p.isKeptForCard(c, k, &job) })
 	if k.Kind == state.Segment {
 		allowed = p.withOneBuild(allowed, k, l)
 	}

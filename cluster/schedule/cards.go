@@ -75,6 +75,23 @@ func (p *planner) buildOf(c *candidate, k *state.Task) uint64 {
 	return c.Builds & p.mesh.BuildMask(k.Needs, k.Class)
 }
 
+// isKeptForCard reports whether a node should leave a task in software to others, because its card has work. The task's job allows
+// cards, and may be older than those that have them, so it would take all slots.
+func (p *planner) isKeptForCard(c *candidate, k *state.Task, job *state.Job) bool {
+	if job.Encoder == "" || k.Needs&p.mesh.Cards != 0 || c.Encoders&p.mesh.Cards == 0 {
+		return false
+	}
+	if p.cardWork == nil {
+		p.cardWork = []uint64{}
+		for _, j := range cardJobs(p.view) {
+			if j.left > 0 && j.task.Needs&p.mesh.Cards != 0 {
+				p.cardWork = append(p.cardWork, j.task.Needs)
+			}
+		}
+	}
+	return slices.ContainsFunc(p.cardWork, c.hasEncoders)
+}
+
 // followsAvoid reports whether the nodes that a job avoids matter for a task. They always do for segments.
 func (p *planner) followsAvoid(k *state.Task) bool {
 	switch k.Kind {

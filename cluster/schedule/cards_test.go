@@ -35,24 +35,32 @@ func (m *mesh) filmWith(job, encoder string) {
 func TestCardsShareAFilmOnlyWithinTheirGroupAndSlots(t *testing.T) {
 	nodes := withCards(cardNode("n1", 7), cardNode("n2", 7), cardNode("n3", 9), plainNode("n4"))
 	m := upgraded(t)
-	planned := func(needs uint64) (counts map[state.NodeID]int, sum int) {
-		counts = map[state.NodeID]int{}
+	planned := func(needs uint64) string {
+		counts := map[state.NodeID]int{}
 		for _, a := range Plan(m.s.View(), nodes, now) {
 			if k, _ := m.s.View().Task(a.Task); k.Needs == needs {
-				counts[a.Node], sum = counts[a.Node]+1, sum+1
+				counts[a.Node]++
 			}
 		}
-		return counts, sum
+		return fmt.Sprint(counts)
 	}
 	for _, row := range [][2]string{{"f", "map[n1:2 n2:2]"}, {"g", "map[n1:2 n2:2 n3:2]"}} {
 		m.filmWith(row[0], "card")
-		if got, _ := planned(onCard); fmt.Sprint(got) != row[1] {
+		if got := planned(onCard); got != row[1] {
 			t.Errorf("with %s: got %v on the cards, want %s", row[0], got, row[1])
 		}
 	}
 	m.filmWith("h", "software")
-	if _, got := planned(onProcessor); got != 10 {
-		t.Errorf("got %d segments in software, want all 10, although older ones wait for cards", got)
+	if got := planned(onProcessor); got != "map[n4:2]" {
+		t.Errorf("got %v in software, want only the node without a card, although older segments wait", got)
+	}
+}
+
+func TestCardsWithoutWorkLeaveTheirNodeToFilmsInSoftware(t *testing.T) {
+	m := upgraded(t)
+	m.filmWith("f", "software")
+	if plan := Plan(m.s.View(), withCards(cardNode("n1", 7), plainNode("n2")), now); len(plan) != 10 {
+		t.Errorf("got %v, want all ten segments on both nodes", plan)
 	}
 }
 
@@ -81,23 +89,24 @@ func TestEncoderBalancerMovesOnlyWhatGains(t *testing.T) {
 		after   time.Duration
 		want    string
 	}{
-		{"a processor takes the film that waits", twoOnCards, both, choices{}, 5 * time.Second, "g software [n1]"},
+		{"a processor takes the film that waits", twoOnCards, both, choices{}, 5 * time.Second, "g software"},
 		{"unless the user insists", twoOnCards, both, choices{insists: true}, time.Hour, ""},
 		{"or it is that of the card", twoOnCards, withCards(cardNode("n1", 7)), choices{}, time.Hour, ""},
 		{"a film stays on its card", begunOnCard, both, choices{}, time.Hour, ""},
+		{"also after its node has restarted", func(m *mesh) { m.filmWith("f", "card"); m.moved("f-1") }, both, choices{}, time.Minute, ""},
 		{"also if that is away for a moment", begunOnCard, cardless, choices{}, 30 * time.Second, ""},
-		{"but not for long", begunOnCard, cardless, choices{}, 2 * time.Minute, "f software []"},
+		{"but not for long", begunOnCard, cardless, choices{}, 2 * time.Minute, "f software"},
 		{"unless the user insists on it", begunOnCard, cardless, choices{insists: true}, time.Hour, ""},
-		{"and it may come back", begunOnCard, cardless, choices{insists: true, gone: true}, 2 * time.Minute, "f software []"},
+		{"and it may come back", begunOnCard, cardless, choices{insists: true, gone: true}, 2 * time.Minute, "f software"},
 		{"an idle card takes over", func(m *mesh) { m.filmWith("f", "software"); m.assign(now, "f-1", "n2") },
-			withCards(Node{ID: "n1", Slots: 2, Encoders: onProcessor | onCard}, plainNode("n2")), choices{}, time.Minute, "f card []"},
+			withCards(Node{ID: "n1", Slots: 2, Encoders: onProcessor | onCard}, plainNode("n2")), choices{}, time.Minute, "f card"},
 	} {
 		m, got := upgraded(t), ""
 		row.before(m)
 		var b EncoderBalancer
 		b.Moves(m.s.View(), row.mesh, row.choices, now)
 		for _, move := range b.Moves(m.s.View(), row.mesh, row.choices, now.Add(row.after)) {
-			got += fmt.Sprint(move.Job, " ", move.To, " ", move.Avoid)
+			got += fmt.Sprint(move.Job, " ", move.To)
 		}
 		if got != row.want {
 			t.Errorf("%s: got %q, want %q", row.name, got, row.want)

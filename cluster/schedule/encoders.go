@@ -24,8 +24,7 @@ type Move struct {
 	Job    state.JobID
 	To     string
 	Reason string
-	Failed bool           // its own encoder is gone for good
-	Avoid  []state.NodeID // have a card, and should use that for other jobs
+	Failed bool // its own encoder is gone for good
 }
 
 // Limits of an [EncoderBalancer].
@@ -95,7 +94,7 @@ func (b *EncoderBalancer) Moves(v *state.View, m Mesh, e Encoders, now time.Time
 		}
 		if move.To != "" {
 			move.Job, b.used[move.To] = j.ID, now
-			all = append(all, move.withAvoid(r, j, others))
+			all = append(all, move)
 		}
 	}
 	return all
@@ -125,7 +124,7 @@ func describe(v *state.View, job *state.Job) cardJob {
 			continue
 		}
 		j.task, j.waits = k, j.waits || k.State == state.Waiting
-		j.begun = j.begun || k.State == state.Assigned || k.State == state.Finished
+		j.begun = j.begun || k.Attempt > 0
 		if k.State == state.Finished {
 			j.done += cost(k)
 		} else {
@@ -223,15 +222,4 @@ func (r round) takeOver(j cardJob, others []Alternative, used map[string]time.Ti
 		}
 	}
 	return Move{}
-}
-
-// withAvoid keeps a job that goes to software off the nodes with cards. It is older than their next jobs, so it would take their slots.
-func (m Move) withAvoid(r round, j cardJob, others []Alternative) Move {
-	i := slices.IndexFunc(others, func(a Alternative) bool { return a.Encoder == m.To })
-	for _, c := range r.nodes {
-		if others[i].Needs&r.mesh.Cards == 0 && r.hasCard(c, j, others) {
-			m.Avoid = append(m.Avoid, c.ID)
-		}
-	}
-	return m
 }

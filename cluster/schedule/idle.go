@@ -114,7 +114,9 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 	case c.excluded && !r.allowExcluded:
 		return HasFailed
 	case r.barred[c.ID] && slices.Contains(job.Avoid, c.ID):
-		return p.whyAvoided(c, &job)
+		return p.whyAvoided(c, k.Job)
+	case r.barred[c.ID] && p.isKeptForCard(c, k, &job):
+		return NoObstacle
 	case r.barred[c.ID] && k.Needs&p.mesh.Cards != 0:
 		return OtherCard
 	case r.barred[c.ID] && slices.ContainsFunc(p.members, func(m *candidate) bool { return m.Slots > 0 && m.Builds == 0 }): // it is still testing them
@@ -134,8 +136,8 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 }
 
 // whyAvoided returns why a job avoids a node.
-func (p *planner) whyAvoided(c *candidate, job *state.Job) Obstacle {
-	for k := range p.view.TasksOf(job.ID) {
+func (p *planner) whyAvoided(c *candidate, job state.JobID) Obstacle {
+	for k := range p.view.TasksOf(job) {
 		for _, a := range k.Tries {
 			switch {
 			case a.Node != c.ID:
@@ -145,9 +147,6 @@ func (p *planner) whyAvoided(c *candidate, job *state.Job) Obstacle {
 				return HasFailed
 			}
 		}
-	}
-	if job.Encoder != "" && c.Cards != 0 && len(job.EncoderChanges) > 0 { // its card is kept free for the next job
-		return NoObstacle
 	}
 	return OtherBuild
 }

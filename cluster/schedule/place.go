@@ -56,6 +56,7 @@ type planner struct {
 	chosen       map[state.JobID]choice // nil until [planner.chooseBuildsInOrder]
 	waitingFilms []*state.Task          // a segment of each, in that order
 	barred       map[segmentGroup]map[state.NodeID]bool
+	cardWork     []uint64 // the needs of the jobs on cards; nil until it is needed
 
 	members []*candidate                   // the nodes that are no helpers
 	films   map[state.JobID]*film          // see [planner.filmOf]

@@ -31,8 +31,7 @@ type ChangeEncoder struct {
 	Change EncoderChange `json:"change"`
 
 	Tasks       []NewTask `json:"tasks"`
-	Whole       string    `json:"whole,omitempty"` // these three are as in [Job]
-	Avoid       []NodeID  `json:"avoid,omitempty"`
+	Whole       string    `json:"whole,omitempty"`        // as in [Job]
 	NoteDetails []Note    `json:"note_details,omitempty"` // that it gains
 }
 
@@ -51,7 +50,7 @@ func (c ChangeEncoder) apply(t *tx) (string, error) {
 
 	j := *old
 	j.Encoder, j.EncoderChanges = c.To, append(slices.Clip(j.EncoderChanges), c.Change)
-	j.Whole, j.Avoid, j.Redone, j.Refits, j.Modified = c.Whole, c.Avoid, "", 0, t.index
+	j.Whole, j.Avoid, j.Redone, j.Refits, j.Modified = c.Whole, nil, "", 0, t.index
 	for _, n := range c.NoteDetails {
 		j.addNotes([]string{n.Text}, []Note{n})
 	}

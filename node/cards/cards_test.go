@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -163,6 +164,18 @@ func TestTesterRepeatsWhatHasFailed(t *testing.T) {
 	}
 	if tester.round(t.Context(), []string{"renderD128"}); encodes() {
 		t.Error("a card that has failed at its work and at its test is still used")
+	}
+}
+
+func TestTesterMakesAResumedTaskWaitForTheFirstTests(t *testing.T) {
+	suite.Slow(t)
+	r, dir := ffmpegtest.New(t, ffmpeg.Config{Tools: ffmpegtest.NewCard(t, "h264_vaapi").Tools}), t.TempDir()
+	tester := New(Config{FFmpeg: r, Scratch: filepath.Join(dir, "cards"), Height: smallHeight, OnDemand: true, Changed: func() {}, Logger: r.Logger()})
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { tester.Run(t.Context()) })
+	if err := r.Hardware().CheckSize(t.Context(), ffmpeg.CardWork{Codec: "h264", Width: 64, Height: 48, Scratch: filepath.Join(dir, "size")}); err != nil {
+		t.Errorf("got %v%s, want it to use the card", err, ffmpegtest.Details(err))
 	}
 }
 

@@ -22,6 +22,9 @@ const leastSSIM = 0.9
 
 // testEncoders finds an encoder for each codec and bit depth.
 func (e *exam) testEncoders(ctx context.Context) {
+	if len(e.ffmpeg.EncodersOf(e.Card)) == 0 {
+		e.Tests = []api.CardTest{{Step: api.TestEncode, Reason: "This FFmpeg has no encoder for it.", CureCode: api.CureFFmpeg, Cure: api.Cures[api.CureFFmpeg]}}
+	}
 	for _, h := range e.ffmpeg.EncodersOf(e.Card) {
 		if e.testEncoder(ctx, ffmpeg.Proven{HardwareEncoder: h}) && h.Codec != spec.X264.ID {
 			e.testEncoder(ctx, ffmpeg.Proven{HardwareEncoder: h, TenBit: true})

@@ -42,11 +42,23 @@ type Tester struct {
 func New(cfg Config) *Tester {
 	t := &Tester{cfg: cfg, demanded: make(chan struct{}), pending: map[string]bool{}, looked: !cfg.FFmpeg.MayHaveCards()}
 	t.demand = sync.OnceFunc(func() { close(t.demanded) })
+	cfg.FFmpeg.Hardware().AwaitWith(t.await)
 	return t
 }
 
 // Demand lets the first tests begin.
 func (t *Tester) Demand() { t.demand() }
+
+// await returns once [Tester.IsTesting] is false. That counts as activity, since the tests have their own limits.
+func (t *Tester) await(ctx context.Context) {
+	for t.Demand(); t.IsTesting(); ffmpeg.AddActivity(ctx, 1) {
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
 
 // IsTesting reports whether an encoder may still pass its first test.
 func (t *Tester) IsTesting() bool {

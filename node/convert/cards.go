@@ -44,14 +44,18 @@ func (p *Planner) chooseEncoder(ctx context.Context, item *state.Media, d *draft
 	if d.plan.Options.Encoder == spec.Auto || d.replaces { // an older convert-only node can do neither
 		counted |= encoderBit(ffmpeg.Preserves)
 	}
-	chosen, pending := p.awaitAny(ctx, suitable, func(name string) uint64 { return cards.On(name).Needs().Bits() & counted })
+	needs := func(name string) uint64 { return cards.On(name).Needs().Bits() & counted }
+	chosen, pending := p.awaitAny(ctx, suitable, needs)
+	if chosen == "" && d.plan.Options.Encoder == spec.Hardware && p.cfg.Absent != nil { // the job waits for such a node
+		chosen = firstMet(p.cfg.Absent(), suitable, needs)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case chosen != "":
 	case d.plan.Options.Encoder == spec.Auto:
 		chosen = spec.Software
-	case d.replaces && !pending && p.hasCard(ctx, d.plan): // the other films of a folder get it
+	case d.replaces && !pending && (len(suitable) == 0 || p.hasCard(ctx, d.plan)): // the other films of a folder get it
 		chosen, d.notes = spec.Software, append(d.notes, note.CardUnsuited.With())
 	default:
 		return p.noCardError(d.plan, pending)
@@ -102,14 +106,21 @@ func anyHas(nodes []uint64, needs uint64) bool {
 	return slices.ContainsFunc(nodes, func(has uint64) bool { return needs&^has == 0 })
 }
 
+// firstMet returns the first of the names whose needs one of the nodes meets, or "".
+func firstMet(nodes []uint64, names []string, needs func(name string) uint64) string {
+	if i := slices.IndexFunc(names, func(name string) bool { return anyHas(nodes, needs(name)) }); i >= 0 {
+		return names[i]
+	}
+	return ""
+}
+
 // awaitAny returns the first of the names whose needs a running node meets, or "". It waits for cards that are being tested, and
 // reports whether some still are.
 func (p *Planner) awaitAny(ctx context.Context, names []string, needs func(name string) uint64) (found string, pending bool) {
 	for deadline := time.Now().Add(cardPatience); len(names) > 0; {
 		pending = p.cfg.Cards != nil && p.cfg.Cards.Pending()
-		nodes := p.cfg.Encoders()
-		if i := slices.IndexFunc(names, func(name string) bool { return anyHas(nodes, needs(name)) }); i >= 0 {
-			return names[i], pending
+		if found = firstMet(p.cfg.Encoders(), names, needs); found != "" {
+			return found, pending
 		}
 		if !pending || time.Now().After(deadline) || !retry.Sleep(ctx, 100*time.Millisecond) {
 			break
@@ -182,7 +193,8 @@ func (p *Planner) Alternatives(j *state.Job) (all []schedule.Alternative) {
 // IsGone implements [schedule.Encoders].
 func (p *Planner) IsGone(needs uint64) bool {
 	mayHave := func(has uint64) bool { return has == 0 || needs&^has == 0 || has&encoderBit(ffmpeg.TestingCards) != 0 }
-	return !slices.ContainsFunc(slices.Concat(p.cfg.Encoders(), p.cfg.Absent()), mayHave)
+	pending := p.cfg.Cards != nil && p.cfg.Cards.Pending()
+	return !pending && !slices.ContainsFunc(slices.Concat(p.cfg.Encoders(), p.cfg.Absent()), mayHave)
 }
 
 // AfterCardFailure returns the command that gives a job to the next encoder, after its own has failed on every node. log says why.

@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/input"
 	"malla/node/media"
@@ -82,7 +83,12 @@ func (p *Planner) withSamples(ctx context.Context, item *state.Media, d *draft, 
 	}
 	return p.cfg.Inputs.With(ctx, item, input.Want{Spans: spans, MaxCopy: maxSampleInput}, func(f *input.File) error {
 		t.Input, t.Output = f.Paths[0], filepath.Join(f.Dir(), "out")
-		return use(t)
+		err := use(t)
+		if errors.Is(err, ffmpeg.ErrCardFailed) { // it may be in another node
+			t.Request = t.Request.On(spec.Software)
+			return use(t)
+		}
+		return err
 	})
 }
 

@@ -19,9 +19,6 @@ func (r Report) String() string {
 	}
 	for _, card := range r.Cards {
 		p.section(strings.TrimSuffix(card.Name+", driver "+card.Driver, ", driver "), card.Tests)
-		if len(card.Tests) == 0 {
-			p.line(false, "this FFmpeg has no encoder for it", completeFFmpeg)
-		}
 	}
 
 	switch {

@@ -53,6 +53,11 @@ func (hw *Hardware) Use(ctx context.Context, w CardWork, encode func(CardUse) er
 	uses, kind := hw.usesFor(w), conversionSlot
 	if w.Purpose == PlaybackClip {
 		kind = playbackSlot
+	} else if len(uses) == 0 { // a node that has restarted resumes its tasks at once
+		if hw.await(ctx); ctx.Err() != nil {
+			return ctx.Err()
+		}
+		uses = hw.usesFor(w)
 	}
 	var failed error = &Error{Msg: "No card of this machine has passed the test for such a video."}
 	for len(uses) > 0 {
@@ -194,7 +199,8 @@ func (hw *Hardware) trySteps(ctx context.Context, w CardWork, use CardUse, encod
 			hw.fewer.Store(inputOf(w, use.Card), fewerSteps{CardSteps: use.Steps, until: time.Now().Add(failureMemory)})
 		}
 		mayBeDecoder := ctx.Err() == nil && errors.Is(err, ErrStarved)
-		if !use.Steps.Decode || !(blamesCard(ctx, err) || mayBeDecoder) {
+		viewerWaits := w.Purpose == PlaybackClip && errors.Is(err, ErrStalled)
+		if !use.Steps.Decode || viewerWaits || !(blamesCard(ctx, err) || mayBeDecoder) {
 			break
 		}
 		hw.log.InfoContext(ctx, "a step on a graphics card has failed; using fewer", "card", use.Card.Name, "steps", use.Steps, "err", cardText(err))

@@ -59,9 +59,9 @@ func (r *Runner) FindCards(ctx context.Context) []Card {
 	}
 
 	var all []Card
-	mayBeNVIDIA := func(c Card) bool { return c.Maker == NVIDIA || (c.Maker == "" && c.Driver == "") }
-	if t.hasNVIDIAFiles() || slices.ContainsFunc(others, mayBeNVIDIA) {
-		all = t.cudaCards(ctx)
+	isSure := t.hasNVIDIAFiles() || slices.ContainsFunc(others, func(c Card) bool { return c.Maker == NVIDIA })
+	if isSure || slices.ContainsFunc(others, func(c Card) bool { return c.Maker == "" && c.Driver == "" }) {
+		all = t.cudaCards(ctx, isSure)
 	}
 	all = append(all, slices.DeleteFunc(others, func(c Card) bool { return c.Maker == NVIDIA })...)
 	all = append(all, Card{Name: "videotoolbox", Maker: Apple, platform: appleVideo})
@@ -150,19 +150,20 @@ func (t Tools) adapters(ctx context.Context) (all []Card) {
 }
 
 // cudaCards lists NVIDIA's cards as its driver numbers them for this process. If the driver does not answer, it returns one, whose
-// test will say why.
-func (t Tools) cudaCards(ctx context.Context) (all []Card) {
+// test will say why, unless nothing shows that there is a card or a driver.
+func (t Tools) cudaCards(ctx context.Context, isSure bool) (all []Card) {
 	card := Card{Name: "cuda:0", Maker: NVIDIA, Driver: nvidiaVersion.FindString(t.readLine("/proc/driver/nvidia/version")), platform: cuda}
 	log := ""
 	if i := slices.IndexFunc(nvenc.encoders(), func(h HardwareEncoder) bool { return t.Has(h.Name) }); i >= 0 {
 		log, _ = t.tryDevice(ctx, "-c:v", nvenc.encoders()[i].Name, "-gpu", "list")
+		isSure = isSure || !strings.Contains(log, "Cannot load libcuda")
 	}
 	for _, found := range nvidiaLine.FindAllStringSubmatch(log, mostCards) {
 		card.Name, card.Model = "cuda:"+found[1], found[2]
 		card.number, _ = strconv.Atoi(found[1]) // the pattern has checked it
 		all = append(all, card)
 	}
-	if all == nil {
+	if all == nil && isSure {
 		return []Card{card}
 	}
 	return all

@@ -150,7 +150,8 @@ func (h HardwareEncoder) Args(filter string, s HardwareSettings) []string {
 	}
 	args := []string{"-filter:v:0", filter, "-pix_fmt:v:0", pixels}
 	if v.pixFmt == "" {
-		args = []string{"-filter:v:0", filter + ",format=" + cardPixels(s.TenBit) + ",hwupload"}
+		// If the input changes its size, FFmpeg before 9 would add a scaler that cannot take uploaded frames.
+		args = []string{"-noautoscale", "-filter:v:0", filter + ",format=" + cardPixels(s.TenBit) + ",hwupload"}
 	}
 	args = slices.Concat(args, []string{"-c:v:0", h.Name}, h.rateArgs(s), h.speedArgs(s), []string{"-g:v:0", strconv.Itoa(s.KeyInterval)})
 	if s.TenBit && h.Codec == "hevc" && v != amf { // AMF follows the pixels, and has no name for it before FFmpeg 7.1

@@ -25,6 +25,13 @@ func (e *Encoder) onCard(ctx context.Context, a attempt, purpose ffmpeg.Purpose,
 	})
 }
 
+// besidesCard returns encoders without those of the card that a job has got. If that is missing, it has failed, and FFmpeg has not.
+func besidesCard(p plan.Plan, encoders []string) []string {
+	return slices.DeleteFunc(slices.Clone(encoders), func(name string) bool {
+		return p.Video.Card != "" && ffmpeg.EncoderBits([]string{name})&ffmpeg.CardBits() != 0
+	})
+}
+
 func (a attempt) needsCard() bool {
 	return a.plan.UsesHardware() && a.tracks.Film() != nil && !a.tracks.Copied().Film
 }

@@ -44,6 +44,10 @@ func fallback(a attempt, err error) (attempt, note.Note) {
 		a.bare = true
 		return a, note.CoverTooLarge.With()
 	}
+	if told.Kind == ffmpeg.TooLarge && a.plan.SizeMB != 0 && a.needsCard() { // software reaches lower rates
+		a.Request = a.Request.On(spec.Software)
+		return a, note.HardwareFailed.With()
+	}
 	switch told.Kind {
 	case ffmpeg.TooLarge, ffmpeg.DiskFull, ffmpeg.TimeLimit, ffmpeg.Stalled, ffmpeg.NoEncoder, ffmpeg.NoFont, ffmpeg.Memory:
 		return a, note.Note{}

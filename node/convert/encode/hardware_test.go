@@ -157,6 +157,35 @@ func TestHardwareThatMisbehavesGivesWayToSoftware(t *testing.T) {
 	}
 }
 
+func TestHardwareThatMissesASizeGivesWayToSoftware(t *testing.T) {
+	suite.Long(t)
+	card := ffmpegtest.NewCard(t, "h264_nvenc")
+	card.On(ffmpegtest.HighRates)
+	if convertOnCard(t, card.Proven(ffmpeg.Config{}), cardTask(t, ffmpegtest.Film(t), "mp4", `,"size_mb":0.1`)) {
+		t.Error("got no note that software has encoded the video")
+	}
+}
+
+func TestHardwareThatAJobHasGotFailsAsACardIfItIsMissing(t *testing.T) {
+	suite.Slow(t)
+	r, task := ffmpegtest.Runner(t), cardTask(t, keyedFilm(t), "mp4", `,"preset":"ultrafast"`)
+	task.Request = task.Request.On("h264_nvenc")
+	x := ffmpegtest.Index(t, r, task.Input, task.Info)
+	if _, err := New(r).Segment(t.Context(), task, x, everyKey(x)[0], nil); !errors.Is(err, ffmpeg.ErrCardFailed) || convertOnCard(t, r, task) {
+		t.Errorf("a segment: got %v, want %v, and the whole film in software", err, ffmpeg.ErrCardFailed)
+	}
+}
+
+func TestHardwareKeepsDynamicHDROfATrimmedFilm(t *testing.T) {
+	suite.Long(t)
+	card := ffmpegtest.NewCard(t, "hevc_vaapi")
+	task := cardTask(t, ffmpegtest.DynamicFilm{}.Make(t, "in.mp4"), "mkv", `,"video_codec":"hevc","hdr":"keep","from":0.5,"to":2.5`)
+	if !convertOnCard(t, card.Proven(ffmpeg.Config{}), task) || len(card.Runs(task.Input)) != 1 || len(card.Runs("-hwaccel")) != 1 {
+		t.Fatalf("got the runs %q, want one that decodes and encodes on the card", card.Runs())
+	}
+	wantDynamic(t, task.Output, ffmpegtest.NumberedData("8.1", 13, 63))
+}
+
 func TestHardwareDriverThatChattersIsNoDamage(t *testing.T) {
 	suite.Slow(t)
 	card := ffmpegtest.NewCard(t, "h264_vaapi")

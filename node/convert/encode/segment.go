@@ -29,7 +29,7 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	if err != nil {
 		return Report{}, err
 	}
-	if err := e.runner.CheckEncoders(a.plan.Encoders()); err != nil {
+	if err := e.runner.CheckEncoders(besidesCard(a.plan, a.plan.Encoders())); err != nil {
 		return Report{}, err
 	}
 	if a, err = e.withBurnText(ctx, a); err != nil {

@@ -42,7 +42,7 @@ func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Sti
 	a, done, err := e.beginStill(ctx, t, x, at)
 	defer done()
 	if err == nil {
-		err = e.runner.CheckEncoders(a.plan.Encoders())
+		err = e.runner.CheckEncoders(besidesCard(a.plan, a.plan.Encoders()))
 	}
 	if err == nil {
 		a, err = e.withBurnText(ctx, a)

@@ -26,7 +26,7 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if err != nil {
 		return Report{}, err
 	}
-	if err := e.runner.CheckEncoders(a.plan.Needs().Least); err != nil {
+	if err := e.runner.CheckEncoders(besidesCard(a.plan, a.plan.Needs().Least)); err != nil {
 		return Report{}, err
 	}
 	notes, err := e.TrySettings(ctx, a.plan)

@@ -120,6 +120,19 @@ func ForFilms(r spec.Request) (spec.Request, error) {
 
 // Plan returns the plan with which a request keeps all of a file. Its error is an [Objection], or says that the file is unusable.
 func Plan(r spec.Request, info media.Info) (plan.Plan, error) {
+	p, err := planAsAsked(r, info)
+	if _, objects := errors.AsType[Objection](err); !objects || r.Options.Encoder != spec.Hardware {
+		return p, err
+	}
+	o := r.Options
+	o.Encoder = spec.Auto // software may keep what a card would lose
+	if r, err = spec.Resolve(r.Format.Name, o); err != nil {
+		return p, err
+	}
+	return planAsAsked(r, info)
+}
+
+func planAsAsked(r spec.Request, info media.Info) (plan.Plan, error) {
 	if film, _ := info.Video(); film.Shrunk && !r.MustCopyVideo() {
 		return plan.Plan{}, ErrOwnResult
 	}

@@ -96,3 +96,14 @@ func TestReplaceKeepsWhatDolbyVisionNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestReplaceLeavesToSoftwareWhatACardWouldLose(t *testing.T) {
+	film := filmWith()
+	for pixels, want := range map[string]string{"yuv420p": spec.Hardware, "yuv420p12le": spec.Auto} {
+		film.Streams[0].PixFmt = pixels
+		p, err := Plan(requestFor(t, `"encoder": "hardware"`), film)
+		if err != nil || p.Options.Encoder != want || p.Cards(true).LosesNothing() != (want == spec.Hardware) {
+			t.Errorf("%s: got the encoder %s, %v, want %s", pixels, p.Options.Encoder, err, want)
+		}
+	}
+}

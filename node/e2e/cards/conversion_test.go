@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -98,6 +99,39 @@ func TestCardsAndProcessorsShareFilesWithAuto(t *testing.T) {
 	}
 	release()
 	first.await(t, ana, onCard, "h264_nvenc")
+}
+
+func TestCardThatIsAwayIsAwaitedAndResumesAfterItsTest(t *testing.T) {
+	suite.Long(t)
+	card := ffmpegtest.NewCard(t, "h264_nvenc")
+	m := nodetest.New(t, 3, withCards(nil, nil, card))
+	ana, pc := m.Node(0).User("ana"), m.Node(2)
+	awaitTests(t, ana, pc)
+	first, second := upload(t, ana, "first.mp4", 2), upload(t, ana, "second.mp4", 3)
+	for _, route := range []string{"/convert/preview", "/convert/estimate"} {
+		ask := e2e.Sure(json.Marshal(api.ConvertRequest{InputFile: first.name, OutputFormat: "mp4", Options: optionsFor("auto")}))
+		req := e2e.Sure(http.NewRequestWithContext(t.Context(), "POST", ana.Base+route, bytes.NewReader(ask)))
+		req.Header = http.Header{"Authorization": {"Bearer " + ana.Token}, "Content-Type": {"application/json"}}
+		resp := e2e.Sure(http.DefaultClient.Do(req))
+		if text := nodetest.Read(t, resp.Body); resp.StatusCode != http.StatusOK {
+			t.Errorf("%s on a node without the card: got %s, want the samples of software", route, text)
+		}
+	}
+
+	card.Forget()
+	card.OnFor(ffmpegtest.Hangs, "-hwaccel:.*scratch/tasks")
+	running, name := first.convert(t, ana, "auto"), pc.Name()
+	awaitRun(t, card)
+	pc.Kill()
+	card.Off(ffmpegtest.Hangs)
+	pc.Restart()
+	first.await(t, ana, running, "h264_nvenc")
+
+	pc.Kill()
+	e2e.WaitDead(t, m.Node(0), name)
+	waiting := second.convert(t, ana, "hardware")
+	pc.Restart()
+	second.await(t, ana, waiting, "h264_nvenc")
 }
 
 func TestCardOfAConvertOnlyNodeIsShownAndUsed(t *testing.T) {

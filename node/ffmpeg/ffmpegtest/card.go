@@ -46,7 +46,8 @@ const (
 	Pads          Switch = "pads"        // to 16 rows
 	WrongPictures Switch = "wrong_pictures"
 	OtherHeader   Switch = "other_header"
-	Coarse        Switch = "coarse" // its scale of quality is 8 off
+	Coarse        Switch = "coarse"     // its scale of quality is 8 off
+	HighRates     Switch = "high_rates" // whatever bit rate it is told
 	BadDecoder    Switch = "bad_decoder"
 	BadScaler     Switch = "bad_scaler"
 	OtherCurve    Switch = "other_curve"

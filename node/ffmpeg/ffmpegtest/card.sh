@@ -37,7 +37,7 @@ checkOption() {
 rewrite() {
     local before=${1%%hwdownload*}
     if [[ $decodes ]]; then
-        [[ $1 =~ hwdownload,format=(nv12|p010le) && $before =~ ^((setparams|scale_vaapi|scale_cuda|tonemap_vaapi)=[^,]*,)*$ ]] ||
+        [[ $1 =~ hwdownload,format=(nv12|p010le) && $before =~ ^((setparams|trim|scale_vaapi|scale_cuda|tonemap_vaapi)=[^,]*,)*$ ]] ||
             fail "Impossible to convert between the formats"
     elif [[ $1 =~ hwdownload|_vaapi=|_cuda= ]]; then
         fail "The input must have a hardware frame reference."
@@ -56,7 +56,8 @@ rewrite() {
     fi
     if is bad_decoder; then filter=${filter/hwdownload/lutyuv=y=val+1}; else filter=${filter/hwdownload/null}; fi
     if [[ $encoder && $2 != -vf ]]; then
-        [[ $encoder != *_vaapi || ($filter == *,hwupload && $all == *" -filter_hw_device "*) ]] || fail "Impossible to convert between the formats"
+        [[ $encoder != *_vaapi || ($filter == *,hwupload && $all == *" -filter_hw_device "*" -noautoscale "*) ]] ||
+            fail "Impossible to convert between the formats"
         filter=${filter%,hwupload}
         filter+=",sidedata=delete:MASTERING_DISPLAY_METADATA,sidedata=delete:CONTENT_LIGHT_LEVEL"
         is pads && filter+=",pad=iw:ceil(ih/16)*16"
@@ -96,6 +97,7 @@ while (($#)); do
         is coarse && crf=$((crf + 8))
         args+=(-crf "$((crf > 51 ? 51 : crf))") && shift
         ;;
+    -b:v) if is high_rates && [[ $2 != 0 ]]; then args+=(-qp 1) && shift; else args+=("$1"); fi ;;
     -compression_level*) shift ;;
     -?*)
         if [[ $encoder && ${own[$encoder $name]} ]]; then

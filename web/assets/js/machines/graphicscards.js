@@ -57,7 +57,7 @@ function GraphicsCard({ card: { name, testing, tests } }) {
 const badgeClasses = { testing: 'info', works: 'good', fails: 'warn' };
 
 /** A test. It leaves a reason or cure to the next one if that has the same. @param {{test: Test, next?: Test}} props */
-function Result({ test: { step, passed, encoder = '', codec = '', bit_depth: bits = 8, fps, reason, cure_code: code, cure }, next }) {
+function Result({ test: { step, passed, encoder = 'FFmpeg', codec = '', bit_depth: bits = 8, fps, reason, cure_code: code, cure }, next }) {
   const what = t('graphics.step.' + step, { encoder, codec: codec.toUpperCase() });
   const outcome = fps ? t('graphics.fps', { fps: decimal(fps) }) : t(passed ? 'graphics.works' : 'graphics.fails');
   return h('li', { 'data-passed': String(passed) },
