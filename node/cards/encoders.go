@@ -23,7 +23,8 @@ const leastSSIM = 0.9
 // testEncoders finds an encoder for each codec and bit depth.
 func (e *exam) testEncoders(ctx context.Context) {
 	if len(e.ffmpeg.EncodersOf(e.Card)) == 0 {
-		e.Tests = []api.CardTest{{Step: api.TestEncode, Reason: "This FFmpeg has no encoder for it.", CureCode: api.CureFFmpeg, Cure: api.Cures[api.CureFFmpeg]}}
+		const why = "This FFmpeg has no encoder for it."
+		e.Tests = []api.CardTest{{Step: api.TestEncode, Reason: why, CureCode: api.CureFFmpeg, Cure: api.Cures[api.CureFFmpeg]}}
 	}
 	for _, h := range e.ffmpeg.EncodersOf(e.Card) {
 		if e.testEncoder(ctx, ffmpeg.Proven{HardwareEncoder: h}) && h.Codec != spec.X264.ID {
