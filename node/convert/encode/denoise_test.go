@@ -20,7 +20,7 @@ func TestDenoiseIsTheSameInSegments(t *testing.T) {
 		return unlike(frames[25], frames[24])
 	}
 	before := noise(in)
-	for _, strength := range []string{"light", "medium", "strong"} {
+	for _, strength := range suite.Size([]string{"light"}, []string{"light", "medium", "strong"}) {
 		made := bothWays(t, r, in, spectest.To("mkv", spec.Options{Denoise: strength, CRF: new(0), Preset: "ultrafast"}))
 		whole, joined := noise(made[0]), noise(made[1])
 		if whole > 0.9*before || math.Abs(joined-whole) > 0.1*whole {

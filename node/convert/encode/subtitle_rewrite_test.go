@@ -43,8 +43,9 @@ func TestSubtitlesFromEveryCaptionChannel(t *testing.T) {
 	t.Parallel()
 	suite.Slow(t)
 	r, in := ffmpegtest.Runner(t), captionedVideo(t, "in.mp4", "libx264", "\x1c\x29", "HO", "LA")
-	for _, c := range []spec.Request{spectest.To("webm", spec.Options{}), spectest.To("mp4", spec.Options{VideoCodec: spec.MPEG4.Name}),
-		spectest.To("mkv", spec.Options{VideoCodec: spec.MPEG4.Name})} {
+	requests := []spec.Request{spectest.To("mp4", spec.Options{VideoCodec: spec.MPEG4.Name}),
+		spectest.To("webm", spec.Options{}), spectest.To("mkv", spec.Options{VideoCodec: spec.MPEG4.Name})}
+	for _, c := range suite.Size(requests[:1], requests) {
 		for _, out := range bothWays(t, r, in, c) {
 			tracks, data := ffmpegtest.Probe(t, r, out).TextTracks(), string(mediatest.Read(t, out))
 			if len(tracks) != 2 || tracks[1].Title != "CC 2" || !strings.Contains(data, "HELLO") || !strings.Contains(data, "HOLA") {
