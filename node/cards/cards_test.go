@@ -14,6 +14,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media"
 	"malla/node/nodetest/suite"
 )
 
@@ -167,14 +168,21 @@ func TestTesterRepeatsWhatHasFailed(t *testing.T) {
 	}
 }
 
-func TestTesterMakesAResumedTaskWaitForTheFirstTests(t *testing.T) {
-	suite.Slow(t)
+// untested returns a card that is tested as soon as a conversion asks for it.
+func untested(t *testing.T) *ffmpeg.Hardware {
+	t.Helper()
 	r, dir := ffmpegtest.New(t, ffmpeg.Config{Tools: ffmpegtest.NewCard(t, "h264_vaapi").Tools}), t.TempDir()
 	tester := New(Config{FFmpeg: r, Scratch: filepath.Join(dir, "cards"), Height: smallHeight, OnDemand: true, Changed: func() {}, Logger: r.Logger()})
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() { tester.Run(t.Context()) })
-	if err := r.Hardware().CheckSize(t.Context(), ffmpeg.CardWork{Codec: "h264", Width: 64, Height: 48, Scratch: filepath.Join(dir, "size")}); err != nil {
+	return r.Hardware()
+}
+
+func TestTesterMakesAResumedTaskWaitForTheFirstTests(t *testing.T) {
+	suite.Slow(t)
+	work := ffmpeg.CardWork{Codec: "h264", Width: 64, Height: 48, Scratch: filepath.Join(t.TempDir(), "size")}
+	if err := untested(t).CheckSize(t.Context(), work); err != nil {
 		t.Errorf("got %v%s, want it to use the card", err, ffmpegtest.Details(err))
 	}
 }
@@ -199,4 +207,18 @@ func TestTesterFindsACardThatComesLater(t *testing.T) {
 			t.Errorf("got %+v after %v, want the card after %v", tester.Reports(), time.Since(began), firstRetry)
 		}
 	})
+}
+
+// A film keeps the steps with which it begins, and a command without a mesh always begins during the tests.
+func TestTesterMakesALongFilmWaitForTheTestsOfDecoding(t *testing.T) {
+	suite.Slow(t)
+	work := ffmpeg.CardWork{
+		Codec: "h264", Width: 64, Height: 48, Seconds: 7200, Scratch: filepath.Join(t.TempDir(), "size"),
+		Source: media.Stream{Codec: "h264", PixFmt: "yuv420p"}, Steps: ffmpeg.CardSteps{Decode: true},
+	}
+	var got ffmpeg.CardSteps
+	err := untested(t).Use(t.Context(), work, func(use ffmpeg.CardUse) error { got = use.Steps; return nil })
+	if err != nil || !got.Decode {
+		t.Errorf("got %+v and %v, want the card to decode", got, err)
+	}
 }

@@ -49,9 +49,10 @@ func New(cfg Config) *Tester {
 // Demand lets the first tests begin.
 func (t *Tester) Demand() { t.demand() }
 
-// await returns once [Tester.IsTesting] is false. That counts as activity, since the tests have their own limits.
-func (t *Tester) await(ctx context.Context) {
-	for t.Demand(); t.IsTesting(); ffmpeg.AddActivity(ctx, 1) {
+// await is for [ffmpeg.Hardware.AwaitWith]. Waiting counts as activity, since the tests have their own limits.
+func (t *Tester) await(ctx context.Context, all bool) {
+	isTesting := func(card api.Card) bool { return card.Testing }
+	for t.Demand(); t.IsTesting() || (all && slices.ContainsFunc(t.Reports(), isTesting)); ffmpeg.AddActivity(ctx, 1) {
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():

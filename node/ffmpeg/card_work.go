@@ -22,6 +22,7 @@ type CardWork struct {
 	Group         CardGroup    // of a clip
 	Source        media.Stream // the video that is decoded
 	Width, Height int          // of the result
+	Seconds       float64      // of a whole video
 	Steps         CardSteps    // that the conversion allows
 	Scratch       string       // absolute path of a temporary file
 }
@@ -35,6 +36,9 @@ const (
 	VideoSegment
 	PlaybackClip
 )
+
+// longVideo is the length, in seconds, from which a video in one piece waits for the tests of decoding.
+const longVideo = 300
 
 // ErrCardFailed matches the error of [Hardware.Use] after which the video should be encoded elsewhere.
 var ErrCardFailed error = &Error{Kind: CardFailed, Msg: "The graphics card could not encode the video."}
@@ -51,10 +55,11 @@ func (e notByCard) Unwrap() error { return e.error }
 // Log, unless the input or the machine is to blame.
 func (hw *Hardware) Use(ctx context.Context, w CardWork, encode func(CardUse) error) error {
 	uses, kind := hw.usesFor(w), conversionSlot
+	keepsSteps := w.Purpose == WholeVideo && w.Steps.Decode && w.Seconds >= longVideo
 	if w.Purpose == PlaybackClip {
 		kind = playbackSlot
-	} else if len(uses) == 0 { // a node that has restarted resumes its tasks at once
-		if hw.await(ctx); ctx.Err() != nil {
+	} else if keepsSteps || len(uses) == 0 { // a node that has restarted resumes its tasks at once
+		if hw.await(ctx, keepsSteps); ctx.Err() != nil {
 			return ctx.Err()
 		}
 		uses = hw.usesFor(w)

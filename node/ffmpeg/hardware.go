@@ -46,7 +46,7 @@ type Hardware struct {
 	proven atomic.Pointer[[]Abilities]
 	slots  *cardSlots
 	doubts chan Card
-	await  func(context.Context) // see [Hardware.AwaitWith]
+	await  func(context.Context, bool) // see [Hardware.AwaitWith]
 
 	sizes sync.Map // cardSize -> the error of [Hardware.checkSize], or nil
 	fewer sync.Map // cardInput -> fewerSteps
@@ -56,7 +56,7 @@ type Hardware struct {
 func (r *Runner) Hardware() *Hardware { return r.hardware }
 
 func newHardware(r *Runner, slots *cardSlots) *Hardware {
-	return &Hardware{runner: r, log: r.log, slots: slots, doubts: make(chan Card, mostCards), await: func(context.Context) {}}
+	return &Hardware{runner: r, log: r.log, slots: slots, doubts: make(chan Card, mostCards), await: func(context.Context, bool) {}}
 }
 
 // Assuming returns a runner for testing whether a card has these abilities. It shares the slots of r.
@@ -78,9 +78,9 @@ func (r *Runner) WithoutSandbox() *Runner {
 // Approve replaces what the cards are known to do. The best card comes first.
 func (hw *Hardware) Approve(all []Abilities) { hw.proven.Store(&all) }
 
-// AwaitWith sets a function that returns once the first tests of the cards have ended. Conversions call it if no card has passed for
-// them. It must be set before the first conversion.
-func (hw *Hardware) AwaitWith(await func(context.Context)) { hw.await = await }
+// AwaitWith sets a function that returns once the first tests of the encoders have ended, or with all, also the other first tests.
+// It must be set before the first conversion.
+func (hw *Hardware) AwaitWith(await func(_ context.Context, all bool)) { hw.await = await }
 
 func (hw *Hardware) abilities() []Abilities {
 	if all := hw.proven.Load(); all != nil {

@@ -71,7 +71,7 @@ func (c Cards) Work(purpose ffmpeg.Purpose, scratch string) ffmpeg.CardWork {
 	v := c.plan.Video
 	return ffmpeg.CardWork{
 		Purpose: purpose, Codec: v.Codec.ID, TenBit: v.Depth() > 8, Encoder: v.Card,
-		Source: v.Source, Width: v.Out.Width, Height: v.Out.Height, Steps: c.Steps(), Scratch: scratch,
+		Source: v.Source, Width: v.Out.Width, Height: v.Out.Height, Seconds: c.plan.Duration(), Steps: c.Steps(), Scratch: scratch,
 	}
 }
 
