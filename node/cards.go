@@ -118,16 +118,18 @@ const cardsPath = "/cards"
 
 // cardsOf returns the results of a node's cards. The host of a convert-only node has them.
 func (n *Node) cardsOf(ctx context.Context, id state.NodeID) (all []api.Card, err error) {
-	helper := state.NodeID("")
+	holder, helper := id, state.NodeID("")
 	if _, is := n.state.View().Helper(id); is {
-		if helper, id = id, n.peers.helpers.hostOf(id); id == "" {
-			return nil, errors.New("it is not connected")
-		}
+		holder, helper = n.peers.helpers.hostOf(id), id
 	}
-	if id == n.id {
+
+	switch holder {
+	case "":
+		return nil, errors.New("it has no host")
+	case n.id:
 		return n.localCards(helper), nil
 	}
-	err = n.link.GetJSON(ctx, string(id), cardsPath+"?helper="+string(helper), 1<<20, &all)
+	err = n.link.GetJSON(ctx, string(holder), cardsPath+"?helper="+string(helper), 1<<20, &all)
 	return all, err
 }
 

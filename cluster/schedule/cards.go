@@ -7,10 +7,12 @@ import (
 	"malla/cluster/state"
 )
 
+func (p *planner) needsCard(needs uint64) bool { return needs&p.mesh.Cards != 0 }
+
 // cardOf returns the group of a node's graphics cards for a task, and how many such tasks they encode at once. slots is 0 if the
 // task names no card.
 func (p *planner) cardOf(c *candidate, needs uint64) (group uint64, slots int) {
-	if needs&p.mesh.Cards == 0 || p.mesh.CardGroup == nil {
+	if !p.needsCard(needs) || p.mesh.CardGroup == nil {
 		return 0, 0
 	}
 	return p.mesh.CardGroup(c.Cards, needs)
@@ -44,7 +46,7 @@ func (p *planner) hasCardSlot(c *candidate, k *state.Task) bool {
 // waitsForCard reports whether a task needs a card, and no node has a slot on one. The processors may still have.
 func (p *planner) waitsForCard(k *state.Task) bool {
 	isFree := func(c *candidate) bool { return c.hasEncoders(k.Needs) && p.hasCardSlot(c, k) }
-	return k.Needs&p.mesh.Cards != 0 && !slices.ContainsFunc(p.heap.nodes, isFree)
+	return p.needsCard(k.Needs) && !slices.ContainsFunc(p.heap.nodes, isFree)
 }
 
 // A cardQueue stands for the tasks of a queue that need the same of a card.
@@ -78,13 +80,13 @@ func (p *planner) buildOf(c *candidate, k *state.Task) uint64 {
 // isKeptForCard reports whether a node should leave a task in software to others, because its card has work. The task's job allows
 // cards, and may be older than those that have them, so it would take all slots.
 func (p *planner) isKeptForCard(c *candidate, k *state.Task, job *state.Job) bool {
-	if job.Encoder == "" || k.Needs&p.mesh.Cards != 0 || c.Encoders&p.mesh.Cards == 0 {
+	if job.Encoder == "" || p.needsCard(k.Needs) || c.Encoders&p.mesh.Cards == 0 {
 		return false
 	}
 	if p.cardWork == nil {
 		p.cardWork = []uint64{}
 		for _, j := range cardJobs(p.view) {
-			if j.left > 0 && j.task.Needs&p.mesh.Cards != 0 {
+			if j.left > 0 && p.needsCard(j.task.Needs) {
 				p.cardWork = append(p.cardWork, j.task.Needs)
 			}
 		}

@@ -153,10 +153,10 @@ func (p *planner) segmentToCompare(idle *candidate) *state.Task {
 	}
 	for _, c := range p.nodes {
 		for _, k := range c.running[state.LongQueue] {
-			if k.Kind != state.Segment || k.Needs&p.mesh.Cards != 0 {
-				continue
-			}
-			if k.Duplicate != nil || len(k.Tries) > 0 || c.measured && idle.measured || p.shareFilms(c, idle, k) {
+			isSoftwareSegment := k.Kind == state.Segment && !p.needsCard(k.Needs)
+			isFirstTry := k.Duplicate == nil && len(k.Tries) == 0
+			bothMeasured := c.measured && idle.measured
+			if !isSoftwareSegment || !isFirstTry || bothMeasured || p.shareFilms(c, idle, k) {
 				continue
 			}
 			r, n := p.rule(k)

@@ -105,7 +105,8 @@ func cardJobs(v *state.View) (all []cardJob) {
 	seen := 0
 	for _, s := range []state.JobState{state.Running, state.Queued} {
 		for j := range v.JobsIn(s) {
-			if seen++; seen > mostExamined || len(all) == mostBalanced {
+			seen++
+			if seen > mostExamined || len(all) == mostBalanced {
 				return all
 			}
 			if j.Encoder != "" {
@@ -164,7 +165,8 @@ type round struct {
 // able returns the nodes that could encode a job with these needs.
 func (r round) able(j cardJob, needs uint64) []*candidate {
 	return slices.DeleteFunc(slices.Clone(r.nodes), func(c *candidate) bool {
-		return c.Slots <= 0 || c.Encoders == 0 || !c.hasEncoders(needs) || (c.Helper && !mayInvolveHelpers(j.Job, r.view))
+		encodes := c.Slots > 0 && c.Encoders != 0 && c.hasEncoders(needs)
+		return !encodes || (c.Helper && !mayInvolveHelpers(j.Job, r.view))
 	})
 }
 
@@ -184,7 +186,7 @@ func (r round) isOnlyLent(j cardJob) bool {
 
 // hasCard reports whether a node has a card for a job.
 func (r round) hasCard(c *candidate, j cardJob, others []Alternative) bool {
-	onCard := func(needs uint64) bool { return needs&r.mesh.Cards != 0 && c.hasEncoders(needs) }
+	onCard := func(needs uint64) bool { return r.needsCard(needs) && c.hasEncoders(needs) }
 	return onCard(j.task.Needs) || slices.ContainsFunc(others, func(a Alternative) bool { return onCard(a.Needs) })
 }
 
@@ -192,19 +194,22 @@ func (r round) hasCard(c *candidate, j cardJob, others []Alternative) bool {
 // processor to that.
 func (r round) overflow(j cardJob, others []Alternative) Move {
 	for _, a := range others {
+		if a.Fallback || r.backlog[a.Encoder] {
+			continue
+		}
 		isIdle := func(c *candidate) bool {
-			if a.Needs&r.mesh.Cards != 0 {
+			if r.needsCard(a.Needs) {
 				return r.hasCardSlot(c, &state.Task{Job: j.ID, Needs: a.Needs, Kind: j.task.Kind, Cost: j.task.Cost, Video: j.task.Video})
 			}
 			return !r.hasCard(c, j, others)
 		}
 		for _, c := range r.able(j, a.Needs) {
 			free := c.Slots - c.tasks[state.LongQueue] - c.tasks[state.ClipQueue] - r.taken[c.ID]
-			if a.Fallback || r.backlog[a.Encoder] || c.excluded || free <= 0 || !isIdle(c) {
+			if c.excluded || free <= 0 || !isIdle(c) {
 				continue
 			}
 			r.taken[c.ID]++
-			r.backlog[a.Encoder] = j.task.Kind != state.Convert || a.Needs&r.mesh.Cards != 0 // it may fill all slots
+			r.backlog[a.Encoder] = j.task.Kind != state.Convert || r.needsCard(a.Needs) // it may fill all slots
 			return Move{To: a.Encoder, Reason: "that encoder was busy, and another was idle"}
 		}
 	}
@@ -216,7 +221,7 @@ func (r round) takeOver(j cardJob, others []Alternative, used map[string]time.Ti
 	const clearly = 1.5
 	left := j.left / float64(r.slots(j, j.task.Needs))
 	for _, a := range others {
-		idle := a.Needs&r.mesh.Cards != 0 && r.now.Sub(used[a.Encoder]) >= idleBeforeTaking
+		idle := r.needsCard(a.Needs) && r.now.Sub(used[a.Encoder]) >= idleBeforeTaking
 		if idle && clearly*a.Cost/float64(r.slots(j, a.Needs))+idleBeforeTaking.Seconds() < left {
 			return Move{To: a.Encoder, Reason: "an idle graphics card finishes it sooner"}
 		}

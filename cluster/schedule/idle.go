@@ -117,7 +117,7 @@ func (p *planner) obstacle(c *candidate, k *state.Task, r rule, n need, offers b
 		return p.whyAvoided(c, k.Job)
 	case r.barred[c.ID] && p.isKeptForCard(c, k, &job):
 		return NoObstacle
-	case r.barred[c.ID] && k.Needs&p.mesh.Cards != 0:
+	case r.barred[c.ID] && p.needsCard(k.Needs):
 		return OtherCard
 	case r.barred[c.ID] && slices.ContainsFunc(p.members, func(m *candidate) bool { return m.Slots > 0 && m.Builds == 0 }): // it is still testing them
 		return NoObstacle

@@ -199,7 +199,8 @@ func (p *planner) choose(k *state.Task, rule rule, need need) (_ offer, free boo
 		return p.offerOf(best, k, rule.loan), true
 	case tooSlow:
 		return offers().first, false
-	case rule.near == nil && !rule.strict && len(rule.barred) == 0 && rule.loan.bytes == 0 && k.Needs&p.mesh.Cards == 0:
+	case p.needsCard(k.Needs): // other tasks may still fit
+	case rule.near == nil && !rule.strict && len(rule.barred) == 0 && rule.loan.bytes == 0:
 		p.unplaceable[need] = true
 	}
 	return offer{}, false

@@ -25,8 +25,9 @@ func (c call) listCards() error {
 
 	ctx, cancel := context.WithTimeout(c.R().Context(), patience)
 	defer cancel()
-	if list.Cards, err = c.Cards(ctx, state.NodeID(n.ID)); err != nil {
-		return state.Errorf(state.Conflict, "%s does not answer, or runs an older malla: try again once it is connected", n.Name)
+	list.Cards, err = c.Cards(ctx, state.NodeID(n.ID))
+	if err != nil {
+		return state.Errorf(state.Conflict, "%s does not answer, or runs an older malla: try again once it is connected (%v)", n.Name, err)
 	}
 	return c.SendJSON(list)
 }

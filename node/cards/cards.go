@@ -97,14 +97,16 @@ func (b *Bench) Test(ctx context.Context, before Result, encodersKnown func(Resu
 // try runs a test and records its result, unless it has passed before. run may add to the test.
 func (e *exam) try(test api.CardTest, run func(*api.CardTest) error) (passed bool) {
 	isThis := func(t api.CardTest) bool {
-		return t.Passed && t.Step == test.Step && t.Encoder == test.Encoder && t.Codec == test.Codec && t.BitDepth == test.BitDepth
+		isSameVideo := t.Codec == test.Codec && t.BitDepth == test.BitDepth
+		return t.Passed && t.Step == test.Step && t.Encoder == test.Encoder && isSameVideo
 	}
 	if i := slices.IndexFunc(e.before.Tests, isThis); i >= 0 {
 		e.Tests = append(e.Tests, e.before.Tests[i])
 		return true
 	}
 	err := run(&test)
-	if test.Passed = err == nil; !test.Passed {
+	test.Passed = err == nil
+	if err != nil {
 		explain(&test, e.Card, err)
 		e.hangs = e.hangs || causeOf(err) == ffmpeg.Stalled
 	}

@@ -143,7 +143,8 @@ func (e *exam) measureSpeeds(ctx context.Context) {
 		}
 
 		var err error
-		if test.FPS, err = e.speedOf(ctx, ffmpeg.Proven{HardwareEncoder: h}, height); err != nil {
+		test.FPS, err = e.speedOf(ctx, ffmpeg.Proven{HardwareEncoder: h}, height)
+		if err != nil {
 			explain(test, e.Card, err)
 			e.withdraw(h.Name)
 		}

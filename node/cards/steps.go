@@ -186,7 +186,8 @@ func (e *exam) checkClip(ctx context.Context, h ffmpeg.Proven, f film) (err erro
 
 	clip := film{Params: f.Params}
 	clip.Input = p.Output
-	if clip.Info, err = e.ffmpeg.Probe(ctx, clip.Input); err != nil {
+	clip.Info, err = e.ffmpeg.Probe(ctx, clip.Input)
+	if err != nil {
 		return err
 	}
 	if made, _ := clip.Info.Video(); made.Height != e.height {

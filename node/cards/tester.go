@@ -52,7 +52,9 @@ func (t *Tester) Demand() { t.demand() }
 // await is for [ffmpeg.Hardware.AwaitWith]. Waiting counts as activity, since the tests have their own limits.
 func (t *Tester) await(ctx context.Context, all bool) {
 	isTesting := func(card api.Card) bool { return card.Testing }
-	for t.Demand(); t.IsTesting() || (all && slices.ContainsFunc(t.Reports(), isTesting)); ffmpeg.AddActivity(ctx, 1) {
+	t.Demand()
+	for t.IsTesting() || (all && slices.ContainsFunc(t.Reports(), isTesting)) {
+		ffmpeg.AddActivity(ctx, 1)
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():
@@ -132,8 +134,10 @@ func (t *Tester) awaitRound(ctx context.Context, retry time.Duration, wasDoubted
 		select {
 		case card := <-t.cfg.FFmpeg.Hardware().Doubts():
 			doubted = append(doubted, card.Name)
-			if due.Reset(0); wasDoubted {
+			if wasDoubted {
 				due.Reset(leastPause - time.Since(began))
+			} else {
+				due.Reset(0)
 			}
 		case <-due.C:
 			return doubted, nil

@@ -113,7 +113,8 @@ func system(ctx context.Context) string {
 	parts := []string{runtime.GOOS + "/" + runtime.GOARCH, strings.TrimSpace(name + " " + version)}
 	if kernel, _ := host.KernelVersionWithContext(ctx); runtime.GOOS == "linux" {
 		number, own, _ := strings.Cut(kernel, "-") // people name their own kernels
-		if parts = append(parts, "kernel "+number); strings.Contains(own, "WSL") {
+		parts = append(parts, "kernel "+number)
+		if strings.Contains(own, "WSL") {
 			parts = append(parts, "WSL")
 		}
 	}

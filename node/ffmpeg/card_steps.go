@@ -48,8 +48,10 @@ type CardSteps struct{ Decode, Scale, ToneMap bool }
 
 // and returns the steps that both have.
 func (s CardSteps) and(other CardSteps) CardSteps {
-	decode := s.Decode && other.Decode
-	return CardSteps{Decode: decode, Scale: decode && s.Scale && other.Scale, ToneMap: decode && s.ToneMap && other.ToneMap}
+	if !s.Decode || !other.Decode {
+		return CardSteps{}
+	}
+	return CardSteps{Decode: true, Scale: s.Scale && other.Scale, ToneMap: s.ToneMap && other.ToneMap}
 }
 
 // fallbacks returns s, and then ever fewer steps, down to none.

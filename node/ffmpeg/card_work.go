@@ -59,7 +59,8 @@ func (hw *Hardware) Use(ctx context.Context, w CardWork, encode func(CardUse) er
 	if w.Purpose == PlaybackClip {
 		kind = playbackSlot
 	} else if keepsSteps || len(uses) == 0 { // a node that has restarted resumes its tasks at once
-		if hw.await(ctx, keepsSteps); ctx.Err() != nil {
+		hw.await(ctx, keepsSteps)
+		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		uses = hw.usesFor(w)
@@ -76,7 +77,8 @@ func (hw *Hardware) Use(ctx context.Context, w CardWork, encode func(CardUse) er
 		}
 
 		i := slices.Index(cards, slot.card)
-		if failed = hw.useCard(ctx, w, uses[i], slot, encode); !blamesCard(ctx, failed) {
+		failed = hw.useCard(ctx, w, uses[i], slot, encode)
+		if !blamesCard(ctx, failed) {
 			return failed
 		}
 		uses = slices.Delete(uses, i, i+1)

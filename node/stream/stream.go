@@ -227,7 +227,8 @@ func (s *Streams) OpenVariant(ctx context.Context, item state.Media, name, burn,
 	}
 	p, ok := parse(name)
 	public, _ := splitVariant(p.track)
-	if !ok || name == indexPart || name == roughPart || isRemux(name) || p.isSong() || public != p.track {
+	isInternal := name == indexPart || name == roughPart || isRemux(name) || public != p.track
+	if !ok || isInternal || p.isSong() {
 		return nil, "", errNoPart
 	}
 	if p.isPlaylist() {

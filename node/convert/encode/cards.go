@@ -90,7 +90,8 @@ func (o outputEditor) addLight(c media.Container) error {
 	h, codec := a.plan.Video.Header(plan.Encode), a.plan.Video.Codec.ID
 	light := dynamichdr.Light{Mastering: h.Mastering, Level: h.Light}
 	canRewrite := slices.Contains([]media.Container{media.MOV, media.Matroska, media.WebM}, c)
-	if a.card.IsZero() || a.sample || light == (dynamichdr.Light{}) || !dynamichdr.Supports(codec) || !canRewrite {
+	needsLight := !a.card.IsZero() && !a.sample && light != (dynamichdr.Light{})
+	if !needsLight || !dynamichdr.Supports(codec) || !canRewrite {
 		return nil
 	}
 	return o.rewriteVideo(c, func(packet []byte, _ float64) ([]byte, error) {

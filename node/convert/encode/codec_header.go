@@ -49,8 +49,8 @@ var chromaLine = regexp.MustCompile(`^\[Parsed_showinfo_\d+ .* cl:(left|center|t
 // chromaLocation returns where the chroma samples of a segment's input are, if this FFmpeg must be told. Older
 // versions put that into the codec header by themselves.
 func (e *Encoder) chromaLocation(ctx context.Context, a attempt, x media.Index, s media.Segment) (location string, err error) {
-	inHeader := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.SVTAV1.Name}, a.plan.Video.Codec.Name)
-	if !inHeader || a.needsCard() || !e.runner.DropsChromaLocation() || a.validate() != nil || !plan.HasSegment(x, s) {
+	inHeader := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.SVTAV1.Name}, a.plan.Video.Codec.Name) && !a.needsCard()
+	if !inHeader || !e.runner.DropsChromaLocation() || a.validate() != nil || !plan.HasSegment(x, s) {
 		return "", nil
 	}
 	if a, err = a.withExtract(ctx, x, s); err != nil {

@@ -168,5 +168,6 @@ func (p *passes) score(ctx context.Context, a attempt) error {
 // scores reports whether the quality of the video is measured.
 func (a attempt) scores() bool {
 	isProved := a.plan.UsesHardware() && !a.Trial && !a.sample // a card has a target only if the proof follows
-	return (a.Score || (a.plan.SearchesCRF() && !isProved)) && !a.skipVideo && a.plan.EncodesVideo()
+	isWanted := a.Score || (a.plan.SearchesCRF() && !isProved)
+	return isWanted && !a.skipVideo && a.plan.EncodesVideo()
 }

@@ -63,7 +63,11 @@ func (c Cards) Steps() ffmpeg.CardSteps {
 	isWhole := afterEven(v, v.decoded()) == v.decoded() && film.Crop == [4]int{}
 	shrinks := v.Out.Width < film.Width && !c.plan.Input.Container.IsMPEG() // a broadcast may change its shape
 	isHDR10 := film.VideoRange() == "PQ" && !film.Color.Dolby() && film.Mastering != media.Mastering{}
-	return ffmpeg.CardSteps{Decode: true, Scale: shrinks && isWhole && !needsSource, ToneMap: v.ToneMaps() && isHDR10 && v.Depth() == 8}
+	return ffmpeg.CardSteps{
+		Decode:  true,
+		Scale:   shrinks && isWhole && !needsSource,
+		ToneMap: v.ToneMaps() && isHDR10 && v.Depth() == 8,
+	}
 }
 
 // Work describes the video for [ffmpeg.Hardware.Use].

@@ -70,8 +70,9 @@ func (s Splitter) WhyOlderNodesCannotSplit(level int) string {
 	p, from := s.plan, s.plan.Input.Container
 	needs9 := p.Video.FPS != 0 || p.IsTrimmed() || from.IsMPEG()
 	needs10 := from.Uncuttable() != "" && !from.IsMPEG()
-	tooOld := (needs9 && level < 9) || (needs10 && level < 10) || (p.UsesHardware() && level < 11)
-	if p.Format.Kind == media.Video && tooOld {
+	tooOld := (needs9 && level < 9) || (needs10 && level < 10)
+	tooOldForCards := p.UsesHardware() && level < 11
+	if p.Format.Kind == media.Video && (tooOld || tooOldForCards) {
 		return inOnePiece + "It can be split once all nodes are upgraded."
 	}
 	return ""

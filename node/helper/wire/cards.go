@@ -19,7 +19,8 @@ func ValidCards(foreign []api.Card) []api.Card {
 				lines[i] = Line(lines[i])
 			}
 			t.Encoder, t.Codec, t.Reason, t.FPS = Line(t.Encoder), Line(t.Codec), strings.Join(lines, "\n"), within(t.FPS, fastest)
-			if t.Cure = api.Cures[t.CureCode]; t.Cure == "" { // a helper must not advise the administrator
+			t.Cure = api.Cures[t.CureCode]
+			if t.Cure == "" { // a helper must not advise the administrator
 				t.CureCode = ""
 			}
 			if slices.Contains(api.CardSteps, t.Step) {
