@@ -97,6 +97,16 @@ func (p *repair) collect(ctx context.Context, m members, newest bool) {
 	p.remove(ctx, ripe, now.Add(-grace.unused))
 }
 
+// uncacheDropped removes the chunks of deleted blobs from the cache. If another blob has one too, it is fetched again.
+func (p *repair) uncacheDropped(ctx context.Context) {
+	if p.r.cfg.Cache == nil {
+		return
+	}
+	for _, ref := range p.referenced.dropped {
+		_ = p.r.cfg.Cache.Delete(ctx, ref) // otherwise it is evicted in its turn
+	}
+}
+
 // heldHere returns the chunks of the uploads that this node knows.
 func (p *repair) heldHere() map[blobs.Ref]bool {
 	held := map[blobs.Ref]bool{}

@@ -184,3 +184,27 @@ func TestCollectSparesALongUploadOfAnotherNode(t *testing.T) {
 		}
 	})
 }
+
+func TestCacheForgetsTheChunksOfADeletedBlob(t *testing.T) {
+	cache := new(blobstest.Memory)
+	simulate(t, 2, func(cfg *replica.Config) { cfg.Copies, cfg.Cache = 1, cache }, func(t *testing.T, m *mesh) {
+		reader := m.nodes[1]
+		reader.set(func(p *blobs.Peer) { p.Weight = 0 })
+		keptData, deletedData := blobstest.Bytes(5000, 1), blobstest.Bytes(5000, 2)
+		kept, _ := m.nodes[0].store(keptData)
+		deleted, _ := m.nodes[0].store(deletedData)
+		m.name(kept, deleted)
+		m.runAll()
+		m.waitRounds(1)
+		reader.wantRead(kept, keptData)
+		reader.wantRead(deleted, deletedData)
+
+		m.name(kept)
+		m.waitRounds(2)
+		_, errKept := cache.Stat(t.Context(), blobs.RefOf(keptData))
+		_, errDeleted := cache.Stat(t.Context(), blobs.RefOf(deletedData))
+		if errKept != nil || errDeleted == nil {
+			t.Errorf("got %v for the kept chunk and %v for the deleted one, want only the first in the cache", errKept, errDeleted)
+		}
+	})
+}

@@ -18,6 +18,7 @@ type refIndex struct {
 	lost        []blobs.Blob                  // blobs whose manifest no node has
 	untried     bool                          // whether time ran out before each manifest was tried once
 	freed       map[blobs.Ref]bool            // chunks of blobs that are no longer referenced
+	dropped     []blobs.Ref                   // those of them that the last update has found
 	round       uint64                        // counts updates
 	overrides   *copyOverrides
 	manifest    func(ctx context.Context, ref blobs.Ref) (blobs.Manifest, error)
@@ -47,7 +48,7 @@ func newRefIndex(manifest func(context.Context, blobs.Ref) (blobs.Manifest, erro
 // update starts with others. It returns only ctx's error.
 func (n *refIndex) update(ctx context.Context, each iter.Seq2[blobs.Blob, blobs.Copies], none *lossTracker) (changed [256]bool, err error) {
 	n.round++
-	n.unavailable, n.lost, n.untried = nil, nil, false
+	n.unavailable, n.lost, n.dropped, n.untried = nil, nil, nil, false
 	var unread []blobs.Blob
 	some := len(n.overrides.all()) > 0 // whether any blob has, or had, a custom number of copies
 	for blob, copies := range each {
@@ -84,7 +85,7 @@ func (n *refIndex) update(ctx context.Context, each iter.Seq2[blobs.Blob, blobs.
 	n.small.drop(uint32(n.round), func(x *smallBlob) {
 		changed[x.ref[0]], changed[x.chunk[0]] = true, true
 		if x.size > 0 {
-			n.freed[x.chunk] = true
+			n.free(x.chunk)
 		}
 	})
 	for ref, b := range n.blobs {
@@ -92,15 +93,20 @@ func (n *refIndex) update(ctx context.Context, each iter.Seq2[blobs.Blob, blobs.
 			changed[ref[0]] = true
 			mark(&changed, b.chunks)
 			delete(n.blobs, ref)
-			for _, c := range b.chunks {
-				n.freed[c] = true
-			}
+			n.free(b.chunks...)
 		}
 	}
 	if some {
 		n.overrides.update(n, &changed)
 	}
 	return changed, nil
+}
+
+func (n *refIndex) free(chunks ...blobs.Ref) {
+	for _, c := range chunks {
+		n.freed[c] = true
+	}
+	n.dropped = append(n.dropped, chunks...)
 }
 
 // read reads manifests, least recently tried first.

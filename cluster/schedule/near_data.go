@@ -20,13 +20,30 @@ func (p *planner) preferData(k *state.Task, shares []Share, r rule, n need) []Sh
 	if i := slices.IndexFunc(shares, func(s Share) bool { return s.Share == 1 }); i >= 0 && k.Kind != state.Assembly {
 		holder = shares[i].Node // it serves the file
 	}
+	extractor, held := p.extractHolder(k)
+	if held {
+		holder = extractor
+	}
 	switch {
 	case !p.willServe(p.byID[holder], r, n):
 		return shares
-	case k.Queue() == state.PartQueue:
+	case k.Queue() == state.PartQueue || k.Kind == state.Assembly || held:
 		return []Share{{Node: holder, Share: 1, Near: true}}
 	}
 	return append(slices.Clone(shares), Share{Node: holder, Share: 1})
+}
+
+// extractHolder returns the only node that has the extract for an audio task. Any other would have to read the whole film.
+func (p *planner) extractHolder(k *state.Task) (_ state.NodeID, ok bool) {
+	if k.Kind != state.Audio {
+		return "", false
+	}
+	for other := range p.view.TasksOf(k.Job) {
+		if other.Kind == state.Extract || other.Seq >= k.Seq {
+			return other.Node, other.HoldsExtract()
+		}
+	}
+	return "", false
 }
 
 // smallInput is the size in bytes up to which an input is quickly moved.

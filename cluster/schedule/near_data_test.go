@@ -51,3 +51,19 @@ func TestTasksThatAwaitedAnUploadReturnToItsNode(t *testing.T) {
 		t.Errorf("got %q, want the extract on the node that has the film", got)
 	}
 }
+
+func TestAudioWaitsForTheNodeThatHoldsItsExtract(t *testing.T) {
+	for size, want := range map[int64]string{0: "audio n1", 3: "audio n2"} {
+		m := withArrivingFilm(t)
+		film := blobs.Blob{Ref: blobs.RefOf([]byte("film")), Size: 10 * blobs.ChunkSize, SHA256: blobs.RefOf([]byte("film"))}
+		m.do(state.AddTempFile{ID: "in", Owner: "ana", Name: "a.mkv", Content: state.Content{Blob: film}, Uploads: []string{"up"}, At: now})
+		m.do(state.AddJob{ID: "k", Owner: "ana", Media: "in", Format: "mkv", Temporary: true, Home: "n2", At: now, Tasks: []state.NewTask{
+			{ID: "held", Kind: state.Extract}, {ID: "audio", Kind: state.Audio, Cost: 100}, {ID: "end", Kind: state.Assembly},
+		}})
+		m.assign(now, "held", "n1")
+		m.do(state.FinishTask{Task: "held", Attempt: 1, At: now, Output: state.Content{Blob: blobs.Blob{Ref: film.Ref, Size: size, SHA256: film.Ref}}})
+		if got := m.planForTwo(); !slices.Contains(got, want) {
+			t.Errorf("a stored extract of %d bytes: got %q, want %q", size, got, want)
+		}
+	}
+}

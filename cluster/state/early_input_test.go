@@ -129,3 +129,21 @@ func TestTempResultWithOneCopyKeepsItsParts(t *testing.T) {
 	}
 	st.refused(RetryJob{ID: "j", Owner: "u1", At: now}, Conflict)
 }
+
+func TestAudioInputsAreDroppedOnceTheAudioIsFinished(t *testing.T) {
+	st := withEarlyJob(t)
+	st.ok(imported(earlyBlob.Ref))
+	st.finishTask("extract", "extracted", now)
+	st.finishTask("piece", "encoded", now)
+	st.finishTask("audio", "rest", now)
+	for output, want := range map[string]bool{"extracted": false, "encoded": false, "rest": true} {
+		if got := named(st.s.View(), content(output).Blob.Ref); got != want {
+			t.Errorf("%s is kept: got %t, want %t", output, got, want)
+		}
+	}
+
+	st.ok(AssignTasks{Assignments: []Assignment{{Task: "first", Node: "n1"}}, At: now})
+	st.ok(FailTask{Task: "first", Attempt: 1, Cause: Errored, Reason: "it broke", Final: true, At: now})
+	st.ok(RetryJob{ID: "j", Owner: "u1", At: now})
+	st.wantDue("first last")
+}

@@ -493,8 +493,12 @@ func (c RetryJob) apply(t *tx) (string, error) {
 		j.Priority = min(j.Priority, Normal) // the owner may have been an administrator
 	}
 	jobs.put(t, &j)
-	for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
-		if k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample) || k.State == Dropped || rejoins && k.Kind.PreparesAudio() {
+	all := collect(tasks.Each(t.records, "job", key(string(j.ID))))
+	hasAudio := t.view().Level() >= PreserveLevel && slices.ContainsFunc(all, func(k *Task) bool { return k.Kind == Audio && k.Output != nil })
+	for _, k := range all {
+		stays := k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample)
+		needless := k.Kind.PreparesAudio() && (rejoins || hasAudio)
+		if stays || needless || k.State == Dropped {
 			continue
 		}
 		tasks.put(t, k.with(func(k *Task) { k.State, k.Node, k.NotBefore, k.Priority = Waiting, "", c.At, j.Priority }))

@@ -133,3 +133,8 @@ func (c RefitSegments) apply(t *tx) (string, error) {
 	t.openStage(j.ID)
 	return string(assembly.ID), nil
 }
+
+// HoldsExtract reports whether the task has left the extract on its node, instead of storing it. Since [PreserveLevel].
+func (k *Task) HoldsExtract() bool {
+	return k.Kind == Extract && k.Output != nil && k.Output.Blob.Size == 0
+}

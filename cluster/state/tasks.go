@@ -99,8 +99,9 @@ type Task struct {
 
 	// Since [PreserveLevel].
 	Duplicate *Duplicate `json:"duplicate,omitempty"`
-	Reads     int64      `json:"reads,omitempty"` // bytes of the input that a segment needs besides Head; 0 if unknown
-	Head      int64      `json:"head,omitempty"`  // bytes of the input that all segments need
+	Reads     int64      `json:"reads,omitempty"`  // bytes of the input that a segment needs besides Head; 0 if unknown
+	Head      int64      `json:"head,omitempty"`   // bytes of the input that all segments need
+	Writes    int64      `json:"writes,omitempty"` // likely bytes of the output of an audio task; 0 if unknown
 }
 
 // A Usage is the resource usage of an attempt.
@@ -156,9 +157,10 @@ type NewTask struct {
 	Awaits  int64   `json:"awaits,omitempty"`
 	Reads   int64   `json:"reads,omitempty"`
 	Head    int64   `json:"head,omitempty"`
+	Writes  int64   `json:"writes,omitempty"`
 }
 
-func (n NewTask) countsBytes() bool { return n.Reads != 0 || n.Head != 0 }
+func (n NewTask) countsBytes() bool { return n.Reads != 0 || n.Head != 0 || n.Writes != 0 }
 
 func (n NewTask) preparesAudio() bool { return n.Kind.PreparesAudio() }
 
@@ -171,7 +173,7 @@ func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 		ID: n.ID, Job: j.ID, Owner: j.Owner, Priority: j.Priority, Kind: n.Kind, Seq: seq, From: n.From, To: n.To,
 		Cost: n.Cost, Class: n.Class, Needs: n.Needs, State: Waiting, Created: j.Created, NotBefore: at,
 		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots, Memory: n.Memory, Track: n.Track, Awaits: n.Awaits,
-		Reads: n.Reads, Head: n.Head,
+		Reads: n.Reads, Head: n.Head, Writes: n.Writes,
 	}
 	if n.Kind == Assembly || n.Stage > 0 {
 		k.State = Blocked
@@ -366,6 +368,9 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	if !k.Kind.Completes() {
 		tasks.put(t, done)
 		jobs.put(t, &j)
+		if k.Kind == Audio && t.view().Level() >= PreserveLevel {
+			t.dropAudioInputs(j.ID)
+		}
 		if !t.failIfOverQuota(&j, c.At) {
 			t.openStage(j.ID)
 		}
@@ -392,6 +397,15 @@ func (c FinishTask) apply(t *tx) (string, error) {
 func (t *tx) dropParts(id JobID) {
 	for _, k := range collect(tasks.Each(t.records, "job", key(string(id)))) {
 		if k.Output != nil {
+			tasks.put(t, k.with(func(k *Task) { k.Output = nil }))
+		}
+	}
+}
+
+// dropAudioInputs releases the extract and the pieces of a job whose audio is finished. Should that be lost, its task works without them.
+func (t *tx) dropAudioInputs(id JobID) {
+	for _, k := range collect(tasks.Each(t.records, "job", key(string(id)))) {
+		if k.Output != nil && k.Kind.PreparesAudio() {
 			tasks.put(t, k.with(func(k *Task) { k.Output = nil }))
 		}
 	}
