@@ -60,6 +60,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Enum(state.Convert, state.Segment, state.Audio, state.Assembly, state.FirstPass, state.Sample, state.Estimate,
 		state.Extract, state.AudioPiece), "Task.Kind")
 	set(openapi.Enum(api.StepUpload, api.StepFetch, api.StepAnalysis, api.StepEncode, api.StepAudio, api.StepAssembly), "Job.Step")
+	set(openapi.Enum(api.PhaseRead, api.PhaseCheck, api.PhaseStore), "Job.Phase", "Task.Phase")
 	set(openapi.Enum(api.CardSteps...), "CardTest.Step")
 	set(openapi.Enum(state.Blocked, state.Waiting, state.Assigned, state.Finished, state.GivenUp, state.Dropped), "Task.State")
 	set(openapi.Enum(state.Errored, state.Crashed, state.Lost, state.Stalled, state.Moved), "Attempt.Cause")

@@ -2,15 +2,20 @@ package node
 
 import (
 	"cmp"
+	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 
 	"github.com/dustin/go-humanize"
 
 	"malla/blobs"
+	"malla/blobs/files"
 	"malla/blobs/replica"
 	"malla/cluster/state"
 	"malla/httpapi"
+	"malla/node/convert"
+	"malla/node/input/localfiles"
 )
 
 // freeSpace returns the size in bytes of the largest file that the mesh could store now.
@@ -28,23 +33,36 @@ func (n *Node) ownFreeSpace() uint64 {
 	return uint64(free)
 }
 
-// resultFits returns an error if there is no space for a temporary result of at least that size, and for its parts.
-func (n *Node) resultFits(input blobs.Ref, result, parts int64) error {
+// resultFits returns an error if there is no space for a temporary conversion.
+func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 	if n.local != nil {
-		return n.local.CheckSpace(input, result, parts)
+		return n.local.CheckSpace(input, localfiles.Space{Result: least.Result, Cache: least.Peak(0), Both: least.Peak(1)})
 	}
-	need, most := uint64(2*result+parts), uint64(0) // it is written, and then stored
+	var most uint64
 	for _, k := range n.members() {
 		if k.DiskTotal == 0 || !isAlive(k) {
 			return nil // it may have the space
 		}
-		most = max(most, k.DiskFree)
+		taken := reserveOn(k.DiskTotal, n.cfg.Reserve)
+		if k.ID == string(n.id) {
+			taken += uint64(least.Arriving)
+		}
+		most = max(most, k.DiskFree-min(k.DiskFree, taken))
 	}
-	if need > most {
-		return state.Errorf(state.Full, "making the result needs at least %s of free space on one node, and none has more than %s: free some, or add a node",
-			humanize.Bytes(need), humanize.Bytes(most))
+
+	need := uint64(least.Peak(2)) // the result is written, and then stored
+	if need > most && files.CanPunchHoles(filepath.Join(n.cfg.Data, "scratch")) {
+		need = uint64(least.Peak(1))
 	}
-	return nil
+	if need <= most {
+		return nil
+	}
+	others := ""
+	if least.Others > 0 {
+		others = fmt.Sprintf(" The other nodes together need %s.", humanize.Bytes(uint64(least.Others)))
+	}
+	return state.Errorf(state.Full, "making the result needs at least %s of free space on one node besides the source, and none has more than %s: "+
+		"free some, leave out tracks, or add a node.%s", humanize.Bytes(need), humanize.Bytes(most), others)
 }
 
 // reserveOn returns how many bytes to leave free on a disk of the given size: the configured value,

@@ -416,7 +416,7 @@ func (n *Node) openWork() error {
 		return err
 	}
 	n.planner = convert.New(convert.Config{
-		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.prober, Encoder: encoder, Fits: n.resultFits,
+		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.prober, Encoder: encoder, Fits: n.resultFits, LocalFiles: n.cfg.LocalFiles != "",
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
 		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()), Cards: meshCards{n},
 	})
@@ -515,7 +515,7 @@ func (n *Node) openAPI() error {
 		Uploads:        n.uploads,
 		Mesh:           n,
 		Peers:          n.peers,
-		Progress:       n.peers,
+		Progress:       taskProgress{n.peers, n.prober},
 		WaitsFor:       n.peers.waitingReason,
 		IdleNodes:      n.peers.idle.all,
 		AudioBytes:     convert.GuessAudioBytes,

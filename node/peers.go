@@ -16,6 +16,7 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/node/convert/worker"
+	"malla/node/probe"
 )
 
 // peers describes the mesh to components that must not depend on gossip or Raft.
@@ -196,6 +197,18 @@ func (p *peers) Progress(ctx context.Context, tasks []state.Task) map[state.Task
 	return all
 }
 
+// taskProgress adds to the progress of tasks what only this node knows.
+type taskProgress struct {
+	*peers
+	prober *probe.Prober
+}
+
+// IndexProgress implements [jobs.ReadingProgress].
+func (p taskProgress) IndexProgress(blob blobs.Blob) float64 { return p.prober.IndexProgress(blob) }
+
+// StoreRate implements [jobs.StoringProgress].
+func (p taskProgress) StoreRate() float64 { return p.worker.StoreRate() }
+
 var errNoHost = errors.New("the convert-only node is not connected")
 
 // localProgress returns the progress of this node's tasks or, if helper is set, of that one's.
@@ -209,7 +222,7 @@ func (p *peers) localProgress(helper state.NodeID) (map[state.TaskID]httpapi.Tas
 	all := map[state.TaskID]httpapi.TaskProgress{}
 	for id, f := range progress {
 		all[id] = httpapi.TaskProgress{Fraction: f.Fraction, Speed: f.Speed, Waiting: f.Waiting, Moved: f.Moved,
-			Fetching: f.Fetching, FPS: f.FPS, Size: f.Size}
+			Fetching: f.Fetching, FPS: f.FPS, Size: f.Size, Phase: string(f.Phase), PhaseDone: f.Done, PhaseLeft: f.Left}
 	}
 	return all, nil
 }

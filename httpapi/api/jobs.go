@@ -15,6 +15,13 @@ const (
 	Failed     = "failed" // includes canceled jobs
 )
 
+// Values of Task.Phase and Job.Phase.
+const (
+	PhaseRead  = "read"  // the input is fetched, or searched before it is converted
+	PhaseCheck = "check" // the output is compared with the input
+	PhaseStore = "store"
+)
+
 // Values of Job.Step. If several apply, the job has the latest that is not StepAudio.
 const (
 	StepUpload   = "upload"   // it waits for more of its input
@@ -70,8 +77,10 @@ type Job struct {
 	ExpectedSize int64   `json:"expected_size_bytes,omitzero"` // of the output, while the job runs, from the part that is converted
 	TimeSaved    float64 `json:"time_saved_seconds,omitzero"`  // by a completed job that ran on several nodes, against the fastest of them alone; an estimate
 
-	Step     string   `json:"step,omitempty"`            // what a running job is doing: upload, fetch, analysis, encode, audio or assembly
-	Uploaded *float64 `json:"upload_progress,omitempty"` // 0 to 100, while the input is still being uploaded
+	Step          string   `json:"step,omitempty"`            // what a running job is doing: upload, fetch, analysis, encode, audio or assembly
+	Phase         string   `json:"phase,omitempty"`           // of the task that the job waits for, unless that encodes or copies
+	PhaseProgress float64  `json:"phase_progress,omitzero"`   // 0 to 100
+	Uploaded      *float64 `json:"upload_progress,omitempty"` // 0 to 100, while the input is still being uploaded
 
 	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library, unless you keep it
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
@@ -166,6 +175,9 @@ type Task struct {
 	Length  float64 `json:"length_seconds,omitzero"` // of a segment; omitted if an earlier release has queued the job
 
 	Fetching bool `json:"fetching,omitempty"` // its node is fetching the input
+
+	Phase         string  `json:"phase,omitempty"`         // read, check or store; omitted while it encodes or copies
+	PhaseProgress float64 `json:"phase_progress,omitzero"` // 0 to 100
 }
 
 // Attempt is an unsuccessful attempt to run a task.
@@ -178,6 +190,9 @@ type Attempt struct {
 	Began  time.Time `json:"began_at,omitzero"`
 	Ended  time.Time `json:"ended_at,omitzero"`
 }
+
+// AwaitedUpload is the reason of an [Attempt] that was put off until the upload was complete. Nothing has failed.
+const AwaitedUpload = state.AwaitedUpload
 
 // MaxConversions is the number of jobs that one ConvertRequest may ask for.
 const MaxConversions = 500

@@ -20,6 +20,9 @@ type ConversionPlan struct {
 	InputSize    int64   `json:"input_size_bytes,omitzero"`
 	InputSeconds float64 `json:"input_seconds,omitzero"`
 	FindsCRF     bool    `json:"finds_crf,omitempty"` // the CRF follows from a target quality, a size or a bit rate
+
+	Disk       int64 `json:"disk_bytes,omitzero"`        // that the node which makes the result likely needs, besides the input
+	OtherDisks int64 `json:"other_disks_bytes,omitzero"` // likewise for all other nodes together, with their copy of the input
 }
 
 // PlannedTrack is a track of the input, and what would happen to it.

@@ -102,3 +102,13 @@ func (c *Client) CheckConversion(ctx context.Context, ask ConvertRequest) error 
 func (c *Client) KeepTempFile(ctx context.Context, id string) (KeptFile, error) {
 	return send[KeptFile](ctx, c, http.MethodPost, TempFilePath(id)+"/keep", nil)
 }
+
+// InputProgress says what a node does with an input before its job exists.
+type InputProgress struct {
+	Reading float64 `json:"reading_progress"` // 0 to 100: how much it has read to find the frames; 0 if it is not doing that
+}
+
+// InputProgress asks about an input for which a request to convert is waiting.
+func (c *Client) InputProgress(ctx context.Context, id string) (InputProgress, error) {
+	return get[InputProgress](ctx, c, "/convert/inputs/"+url.PathEscape(id))
+}

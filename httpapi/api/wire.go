@@ -86,6 +86,10 @@ type TaskProgress struct {
 	Fetching bool    `json:"fetching,omitempty"` // the task does not have its input yet
 	FPS      float64 `json:"fps,omitempty"`      // frames encoded per second; 0 if unknown
 	Size     int64   `json:"size,omitempty"`     // expected bytes of its output; 0 if unknown
+
+	Phase     string  `json:"phase,omitempty"`      // as in [Task]
+	PhaseDone float64 `json:"phase_done,omitempty"` // 0 to 1
+	PhaseLeft float64 `json:"phase_left,omitempty"` // seconds until that phase ends, or else the encoder; 0 if unknown
 }
 
 // Round2 rounds x to two decimals, as the API sends numbers.

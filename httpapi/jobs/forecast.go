@@ -17,8 +17,12 @@ const (
 	betweenTasks = 3 * time.Second
 	// shortestWindow is the least time over which the pace of a node is measured.
 	shortestWindow = 30 * time.Second
-	// resultRate is the bytes per second at which a node is assumed to collect, write and store a result.
-	resultRate = 50e6
+	// usualStoreRate is the bytes per second at which a node is assumed to store a result, until it has stored one.
+	usualStoreRate = 100e6
+	// passRate is the bytes per second at which a node is assumed to pass over a file that it has just written.
+	passRate = 1e9
+	// checkShare is the part of the cost of the audio task and of the assembly that goes into checking their output.
+	checkShare = 0.2
 )
 
 // A forecast predicts the end and the result of a running job. Its methods are pure.
@@ -28,6 +32,7 @@ type forecast struct {
 	progress map[state.TaskID]api.TaskProgress
 	upload   *state.Upload // that is still bringing the input; usually nil
 	audio    int64         // guessed bytes of the audio
+	stores   float64       // bytes per second at which results are stored; 0 if unknown
 	now      time.Time
 }
 
@@ -76,6 +81,17 @@ func (f forecast) step() string {
 		return api.StepUpload
 	}
 	return ""
+}
+
+// phase returns the progress of the task that the job waits for in a step, unless that encodes.
+func (f forecast) phase(step string) api.TaskProgress {
+	for _, k := range f.tasks {
+		awaited := k.Kind.Completes() || (isAudio(k) && step == api.StepAudio) || step == api.StepFetch
+		if p := f.progress[k.ID]; awaited && k.State == state.Assigned && p.Phase != "" {
+			return p
+		}
+	}
+	return api.TaskProgress{}
 }
 
 // A pace is how fast one node has recently encoded.
@@ -150,12 +166,53 @@ func (f forecast) fps() (sum float64) {
 // eta returns the remaining seconds, or nil if it is too early to tell. Upload, encoding and audio run side by side,
 // and the assembly follows them.
 func (f forecast) eta() *float64 {
+	if at := slices.IndexFunc(f.tasks, func(k *state.Task) bool { return k.Kind == state.Convert && k.State == state.Assigned }); at >= 0 {
+		return f.wholeLeft(f.tasks[at])
+	}
 	upload, known := f.uploadLeft()
 	encoding, measured := f.encodingLeft(upload)
 	if !known || !measured {
 		return nil
 	}
-	return new(api.Round2(max(encoding, f.audioLeft(upload)) + f.resultLeft()))
+	return new(api.Round2(max(encoding, f.audioLeft(upload)) + f.assemblyLeft()))
+}
+
+// wholeLeft is [forecast.eta] while a task converts the file in one piece.
+func (f forecast) wholeLeft(k *state.Task) *float64 {
+	p, size := f.progress[k.ID], float64(f.size())
+	if p.Phase == api.PhaseRead { // nothing shows yet how fast it will be converted
+		return nil
+	}
+	if p.Phase == "" && p.PhaseLeft == 0 { // it has only just begun, or its node is of an earlier release
+		seconds, known := f.encodingLeft(0)
+		if !known {
+			return nil
+		}
+		p.PhaseLeft = seconds
+	}
+	check := 0.0
+	if f.job.Format == "mkv" || f.job.Format == "webm" { // others have an index, or are not read again
+		check = size / passRate
+	}
+	return new(api.Round2(phasesLeft(p, 0, check, f.storeSeconds(size))))
+}
+
+// phasesLeft returns the seconds until a running task ends: what its current phase has shown, and what is expected of the later ones.
+func phasesLeft(p api.TaskProgress, work, check, store float64) float64 {
+	current := func(expected float64) float64 { return cmp.Or(p.PhaseLeft, expected*(1-p.PhaseDone)) }
+	switch p.Phase {
+	case api.PhaseRead:
+		return p.PhaseLeft + work + check + store
+	case api.PhaseCheck:
+		return current(check) + store
+	case api.PhaseStore:
+		return current(store)
+	}
+	return cmp.Or(p.PhaseLeft, work*(1-p.Fraction)) + check + store
+}
+
+func (f forecast) storeSeconds(bytes float64) float64 {
+	return bytes / cmp.Or(f.stores, usualStoreRate)
 }
 
 // uploadLeft returns the seconds until the input has arrived.
@@ -173,10 +230,14 @@ func (f forecast) uploadLeft() (seconds float64, known bool) {
 
 // encodingLeft returns the seconds until the nodes that work now have encoded everything.
 func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
-	var all, left, last float64
+	var all, left, last, audio float64
 	for _, k := range f.tasks {
 		if isEncoding(k) {
 			all, left = all+costOf(k), left+f.costLeft(k)
+		}
+		needsSlot := k.Queue() == state.LongQueue && (k.State == state.Waiting || k.State == state.Blocked)
+		if isAudio(k) && needsSlot && f.upload == nil {
+			audio += costOf(k) // the segments will have to share
 		}
 		if k.Kind == state.Segment {
 			last = f.costLeft(k)
@@ -207,7 +268,7 @@ func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
 		}
 	}
 	together = cmp.Or(together, usual*measured)
-	return max(left/together, slowest, upload+last/usual), true
+	return max((left+audio)/together, slowest, upload+last/usual), true
 }
 
 // audioLeft returns the seconds until the audio is done. Its pieces run side by side, between the extract and the
@@ -218,43 +279,65 @@ func (f forecast) audioLeft(upload float64) float64 {
 		if !isAudio(k) {
 			continue
 		}
-		left := f.costLeft(k) * slowness
-		if done := f.fraction(k); k.State == state.Assigned && done >= 0.1 && f.upload == nil {
-			left = f.now.Sub(k.AssignedAt).Seconds() * (1 - done) / done
+		if k.State == state.Finished {
+			continue
+		}
+		work, p := costOf(k)*slowness, f.progress[k.ID]
+		if k.State != state.Assigned || f.upload != nil { // a task that follows the upload mostly waits
+			p = api.TaskProgress{Fraction: f.fraction(k)}
+		} else if p.Phase == "" && p.PhaseLeft == 0 && p.Fraction >= 0.1 {
+			p.PhaseLeft = f.now.Sub(k.AssignedAt).Seconds() * (1 - p.Fraction) / p.Fraction
+		}
+		left := phasesLeft(p, work, 0, 0)
+		switch {
+		case k.Kind == state.Extract && p.Phase == api.PhaseRead: // that is all its work
+			left = cmp.Or(p.PhaseLeft, work)
+		case k.Kind == state.Audio:
+			check := min(checkShare*work, float64(f.audio)/passRate)
+			left = phasesLeft(p, work-check, check, f.storeSeconds(float64(f.audio)))
 		}
 		longest[k.Kind] = max(longest[k.Kind], left)
 	}
 	return upload + longest[state.Extract] + longest[state.AudioPiece] + longest[state.Audio]
 }
 
-// slowness returns how many seconds a CPU second has taken in the job's finished tasks, and at least 1.
+// slowness returns how many seconds a CPU second takes at best in the job's finished tasks, and at least 1. The others have
+// shared their processor, which the last tasks need not.
 func (f forecast) slowness() float64 {
-	var wall, cpu float64
+	best := math.Inf(1)
 	for _, k := range f.tasks {
 		if k.State == state.Finished && isEncoding(k) && k.Usage.CPU > 0 {
-			wall, cpu = wall+k.FinishedAt.Sub(began(k)).Seconds(), cpu+time.Duration(k.Usage.CPU).Seconds()
+			best = min(best, k.FinishedAt.Sub(began(k)).Seconds()/time.Duration(k.Usage.CPU).Seconds())
 		}
 	}
-	if cpu == 0 {
+	if math.IsInf(best, 1) {
 		return 1
 	}
-	return max(1, wall/cpu)
+	return max(1, best)
 }
 
-// resultLeft returns the seconds for joining the parts, if there are any, and for storing the result.
-func (f forecast) resultLeft() float64 {
-	seconds := float64(f.size()) / resultRate
+// assemblyLeft returns the seconds for joining the parts, and for checking and storing the result.
+func (f forecast) assemblyLeft() float64 {
+	size := float64(f.size())
 	for _, k := range f.tasks {
 		if k.Kind != state.Assembly {
 			continue
 		}
-		if seconds += costOf(k) * f.slowness(); k.State == state.Assigned {
-			// Its progress leaves out fetching and storing. If it is late, it will probably be later still.
-			spent := f.now.Sub(k.AssignedAt).Seconds()
-			return max(seconds-spent, spent/4)
+		all := costOf(k)*f.costError()*f.slowness() + max(0, size-float64(f.audio))/passRate
+		return phasesLeft(f.progress[k.ID], (1-checkShare)*all, checkShare*all, f.storeSeconds(size))
+	}
+	return f.storeSeconds(size)
+}
+
+// costError returns how many times its expected CPU time the audio task has used. The assembly handles the same packets again.
+func (f forecast) costError() float64 {
+	const enoughCost, most = 5, 4.0
+	for _, k := range f.tasks {
+		if k.Kind == state.Audio && k.State == state.Finished && k.Cost >= enoughCost && k.Usage.CPU > 0 {
+			return min(max(time.Duration(k.Usage.CPU).Seconds()/k.Cost, 1/most), most)
 		}
 	}
-	return seconds
+	return 1
 }
 
 // size returns the expected bytes of the output, or 0 if too little is encoded.

@@ -60,7 +60,20 @@ func TestForecastCountsEveryStep(t *testing.T) {
 		"the assembly counts down": {
 			tasks{ran("a", 0, 11), runs(state.Assembly, "a", 11)}, half, nil, "assembly, 6 s, 0 fps, 1050 bytes"},
 		"a film in one piece": {
-			tasks{runs(state.Convert, "a", 0)}, api.TaskProgress{Fraction: 0.25, FPS: 48, Size: 1e8}, nil, "encode, 47 s, 48 fps, 100000000 bytes"},
+			tasks{runs(state.Convert, "a", 0)}, api.TaskProgress{Fraction: 0.25, FPS: 48, Size: 1e8}, nil, "encode, 46 s, 48 fps, 100000000 bytes"},
+		"the time of reading it does not count as slow encoding": {
+			tasks{runs(state.Convert, "a", 0)}, api.TaskProgress{Fraction: 0.25, PhaseLeft: 9}, nil, "encode, 9 s, 0 fps, 0 bytes"},
+		"nothing is known while it is read": {
+			tasks{runs(state.Convert, "a", 0)}, api.TaskProgress{Phase: api.PhaseRead, PhaseLeft: 9}, nil, "encode, unknown, 0 fps, 0 bytes"},
+		"storing it goes by its own speed": {
+			tasks{runs(state.Convert, "a", 0)}, api.TaskProgress{Fraction: 1, Size: 1e10, Phase: api.PhaseStore, PhaseLeft: 7}, nil,
+			"encode, 7 s, 0 fps, 10000000000 bytes"},
+		"so does the check of the assembly": {
+			tasks{ran("a", 0, 1), runs(state.Assembly, "a", 1)}, api.TaskProgress{Fraction: 1, Phase: api.PhaseCheck, PhaseLeft: 30}, nil,
+			"assembly, 30 s, 0 fps, 1050 bytes"},
+		"the audio waits for its extract": {
+			tasks{ran("a", 0, 10), runs(state.Extract, "a", 0), waits(state.Audio, 20)}, api.TaskProgress{Phase: api.PhaseRead, PhaseLeft: 100}, nil,
+			"audio, 120 s, 0 fps, 1050 bytes"},
 	} {
 		f := forecast{job: &state.Job{StartedAt: jobStart}, tasks: row.tasks, upload: row.upload, audio: 50, now: second(15),
 			progress: map[state.TaskID]api.TaskProgress{}}
@@ -77,6 +90,15 @@ func TestForecastCountsEveryStep(t *testing.T) {
 		if got := fmt.Sprintf("%s, %s, %.0f fps, %d bytes", f.step(), left, f.fps(), f.size()); got != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
 		}
+	}
+}
+
+func TestForecastStoresNothingWithoutAMesh(t *testing.T) {
+	k := runs(state.Convert, "a", 0)
+	f := forecast{job: &state.Job{StartedAt: jobStart, Format: "mp4"}, tasks: []*state.Task{k}, now: second(60), stores: math.Inf(1),
+		progress: map[state.TaskID]api.TaskProgress{k.ID: {Fraction: 0.9, Size: 27e9, PhaseLeft: 7}}}
+	if got := *f.eta(); got != 7 {
+		t.Errorf("got %v s left, want 7", got)
 	}
 }
 

@@ -108,3 +108,8 @@ func (p *progressCache) values(tasks []state.Task) map[state.TaskID]api.TaskProg
 type Progress interface {
 	Progress(ctx context.Context, tasks []state.Task) map[state.TaskID]api.TaskProgress
 }
+
+// A StoringProgress is a [Progress] that also knows the bytes per second at which this node stores results, or 0.
+type StoringProgress interface {
+	StoreRate() float64
+}

@@ -224,6 +224,19 @@ func (s *Server) Routes() endpoint.Group {
 			},
 		},
 		{
+			Method: "GET",
+			Path:   "/convert/inputs/:id",
+			Right:  auth.User,
+			Scope:  auth.Convert,
+			Handle: s.handle(call.inputProgress),
+			Doc: doc{
+				ID:    "getInputProgress",
+				Text:  "See how far a large input has been read",
+				More:  "The first request to convert a large film waits until its node has found all frames. Ask the same node meanwhile.",
+				Gives: api.InputProgress{},
+			},
+		},
+		{
 			Method: "POST",
 			Path:   "/convert/inputs",
 			Right:  auth.User,
@@ -350,6 +363,7 @@ func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 var pathParams = map[string]string{
 	"jobs":       "Id or id prefix of a conversion",
 	"temp-files": "Id of a temporary file",
+	"inputs":     "Id of a temporary file, or of a file in your library",
 	"batches":    "The `batch` of a conversion request",
 	"presets":    "Name of a preset",
 	"rules":      "Id of a rule",

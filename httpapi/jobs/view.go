@@ -24,6 +24,7 @@ type Presenter struct {
 	readOnly   bool // there is no majority, so no task can finish
 	waiting    func(*state.Job) string
 	audioBytes func(*state.Job) int64 // may be nil
+	storeRate  float64                // see [StoringProgress]
 	idle       []api.IdleNode         // sorted by name
 }
 
@@ -32,6 +33,9 @@ func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*st
 	l := Presenter{
 		view: view, progress: s.progress.of(ctx, view, found), positions: s.queue.of(view, found), now: s.Env.Now(),
 		readOnly: s.Ready() != nil, waiting: s.WaitingReasons(view), audioBytes: s.AudioBytes,
+	}
+	if source, ok := s.Progress.(StoringProgress); ok {
+		l.storeRate = source.StoreRate()
 	}
 	if s.IdleNodes != nil && slices.ContainsFunc(found, func(j *state.Job) bool { return !j.Ended() }) {
 		l.idle = slices.SortedFunc(slices.Values(s.IdleNodes()), func(a, b api.IdleNode) int { return cmp.Compare(a.Node, b.Node) })
@@ -140,14 +144,19 @@ func (l Presenter) Job(j *state.Job) api.Job {
 
 // addForecast adds what a running job is doing, and what is expected of it.
 func (l Presenter) addForecast(wire *api.Job, j *state.Job, s *workSum) {
-	f := forecast{job: j, tasks: s.tasks, progress: l.progress, now: l.now}
+	f := forecast{job: j, tasks: s.tasks, progress: l.progress, stores: l.storeRate, now: l.now}
 	if u, arriving := l.view.UploadOf(j); arriving {
 		f.upload = &u
 	}
 	if l.audioBytes != nil && s.segments > 0 {
 		f.audio = l.audioBytes(j)
 	}
+	for _, k := range s.tasks {
+		f.audio = cmp.Or(k.Writes, f.audio)
+	}
 	wire.Step, wire.ExpectedSize = f.step(), f.size()
+	phase := f.phase(wire.Step)
+	wire.Phase, wire.PhaseProgress = phase.Phase, api.Round2(100*phase.PhaseDone)
 	if wire.Step == api.StepFetch && wire.Waiting == "" {
 		wire.Waiting = l.view.InputProblem(j)
 	}
@@ -309,6 +318,9 @@ func (l Presenter) task(number int, k *state.Task) api.Task {
 	switch k.State {
 	case state.Assigned:
 		wire.Speed, wire.Fetching = api.Round2(max(0, l.progress[k.ID].Speed)), l.progress[k.ID].Fetching
+		if p := l.progress[k.ID]; p.Phase != "" {
+			wire.Phase, wire.PhaseProgress = p.Phase, api.Round2(100*p.PhaseDone)
+		}
 	case state.Finished:
 		wire.Took = api.Round2(took(k))
 		if m := k.Measured; k.Kind == state.Segment {
@@ -336,6 +348,9 @@ func took(k *state.Task) float64 { return max(0, k.FinishedAt.Sub(k.AssignedAt).
 func taskFraction(k *state.Task, progress map[state.TaskID]api.TaskProgress) float64 {
 	if k.State == state.Finished {
 		return 1
+	}
+	if k.Kind == state.Extract { // it runs no encoder
+		return progress[k.ID].PhaseDone
 	}
 	return min(1, max(0, progress[k.ID].Fraction))
 }

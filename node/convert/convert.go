@@ -41,8 +41,9 @@ type Config struct {
 	Cards    Cards           // nil if unknown
 	Threads  int             // that a preview may use
 
-	// Fits returns an error if there is no disk space for a temporary result of at least that size, and for its parts. It may be nil.
-	Fits func(input blobs.Ref, result, parts int64) error
+	// Fits returns an error if there is no disk space for a temporary conversion. It may be nil.
+	Fits       func(input blobs.Ref, least Demand) error
+	LocalFiles bool // the node runs for one command, and stores nothing
 
 	Now    func() time.Time // the mesh's clock
 	Logger *slog.Logger
@@ -155,7 +156,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, UserError(err)
 	}
-	d.dry, d.hurried, d.estimate = dry, dry && d.estimate, d.estimate && !dry
+	d.dry, d.hurried, d.estimate = dry, d.estimate && (dry || p.cfg.LocalFiles), d.estimate && !dry
 	d.tries, d.replaces = rule.Visual || ask.Replaces, rule.Replace || ask.Replaces
 	upload, _ := p.cfg.State.View().Upload(string(item.ID))
 	early := item.Content.Blob.Ref.IsProvisional() && upload.Resumable != nil
@@ -178,6 +179,7 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 	if err != nil {
 		return nil, err
 	}
+	p.readTrackSizes(ctx, item, d)
 	if err := p.planStages(ctx, item, d); err != nil {
 		return nil, err
 	}
@@ -188,18 +190,6 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		return d, d.awaitBytes(upload.Early)
 	}
 	return d, nil
-}
-
-// checkSpace refuses a temporary conversion whose result cannot fit.
-func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) error {
-	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
-		return nil
-	}
-	result, parts := d.plan.Size().Least(), int64(0)
-	if len(d.tasks) > 1 {
-		parts = result
-	}
-	return p.cfg.Fits(item.Content.Blob.Ref, result, parts)
 }
 
 // outputName validates the name that a user chose for an output, and adds the format's extension if

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"malla/cluster/state"
 	"malla/node/convert/note"
@@ -26,6 +27,8 @@ type draft struct {
 	tasks  []state.NewTask
 	index  media.Index // if it is split
 
+	trackSizes map[int]int64 // see [plan.Size.Knowing]
+
 	arriving     bool // the input is being uploaded
 	receiver     int  // slots of the node that receives it, if that is this one
 	soundFollows bool // audio pieces are encoded during the upload
@@ -39,7 +42,7 @@ type draft struct {
 	replaces  bool   // it may
 	estimate  bool   // only samples are encoded
 	dry       bool   // it is only shown
-	hurried   bool   // and so not worth the wait for an index
+	hurried   bool   // it is not worth the wait for an index: a dry run, or samples in which FFmpeg can seek by itself
 
 	keepsIndex bool // the job exists, and its input can get no other index
 }
@@ -145,7 +148,11 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 	if d.index = x; level >= state.FilmLevel {
 		cuts.RestCost = d.prepareAudio(cuts.RestCost, rate, slots)
 	}
-	d.tasks = append(d.tasks, d.task(state.Audio, "", cuts.RestCost))
+	audio := d.task(state.Audio, "", cuts.RestCost)
+	if level >= state.PreserveLevel && d.trackSizes != nil {
+		audio.Writes = d.size().GuessAudio()
+	}
+	d.tasks = append(d.tasks, audio)
 	for _, s := range cuts.Segments {
 		k := d.task(state.Segment, class, s.Cost)
 		k.From, k.To = s.From, s.To
@@ -165,8 +172,8 @@ func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slo
 func (d *draft) prepareAudio(cost, rate float64, slots []int) float64 {
 	d.soundFollows = d.plan.Splitter(rate, slots).SoundFollowsUpload(d.receiver)
 	pieces := d.plan.Splitter(rate, slots).SoundPieces(d.soundFollows)
-	if d.plan.ReadsExtract() && d.plan.Input.Size > plan.SmallInput && (len(slots) > 1 || pieces != nil) {
-		d.tasks = append(d.tasks, d.task(state.Extract, "", plan.StartCost))
+	if d.plan.ReadsExtract() && d.plan.Input.Size > plan.SmallInput {
+		d.tasks = append(d.tasks, d.task(state.Extract, "", min(d.plan.ExtractCost(), state.ShortCost))) // it waits for the disk, and needs no slot
 	}
 	for _, piece := range pieces {
 		k := d.task(state.AudioPiece, "", piece.Cost)
@@ -182,6 +189,11 @@ func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewT
 		k.Needs &^= ffmpeg.CardBits()
 	}
 	return k
+}
+
+// has reports whether there is a task of that kind.
+func (d *draft) has(kind state.TaskKind) bool {
+	return slices.ContainsFunc(d.tasks, func(k state.NewTask) bool { return k.Kind == kind })
 }
 
 func encodesVideo(kind state.TaskKind) bool {

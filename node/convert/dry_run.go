@@ -29,6 +29,10 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 			shown.Segments++
 		}
 	}
+	if !ask.Estimate {
+		need := p.demand(&item, d, d.size().LikelyParts())
+		shown.Disk, shown.OtherDisks = need.Peak(1), need.Others
+	}
 	shown.Options, err = json.Marshal(d.plan.Options)
 	return shown, err
 }

@@ -35,7 +35,7 @@ func TestArgumentsAreTheGoldenOnes(t *testing.T) {
 func TestArgsOfEveryCallAreHardened(t *testing.T) { ffmpegtest.CheckHardened(t, everyCall()) }
 
 func TestOurOwnFilesAreReadWithGuards(t *testing.T) {
-	ffmpegtest.CheckGuards(t, "times", ffmpeg.TimesArgs("/job/out", media.MOV))
+	ffmpegtest.CheckGuards(t, "times", ffmpeg.TimesArgs(ffmpeg.OwnFile{"/job/out"}, media.MOV))
 }
 
 func TestRescaleIsFFmpegs(t *testing.T) {

@@ -13,13 +13,13 @@ import (
 
 // CodecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
 // unreadable file.
-func CodecHeader(path string) []byte {
-	f, size, err := openSized(path)
+func CodecHeader(chunks ...string) []byte {
+	f, err := OpenMultiFile(context.Background(), chunks)
 	if err != nil {
 		return nil
 	}
 	defer f.Close()
-	return mp4.CodecHeader(f, size)
+	return mp4.CodecHeader(f, f.Size)
 }
 
 // A buildProbe encodes a test picture with an encoder whose headers depend on its version.

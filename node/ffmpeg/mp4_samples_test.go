@@ -42,7 +42,7 @@ func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 		{name: "no MP4", path: mediatest.Write(t, "in.mp4", []byte("noise, and more of it")), unclear: true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			got, ok := ffmpeg.ReadTimes(row.path)
+			got, ok := ffmpeg.ReadTimes(t.Context(), ffmpeg.OwnFile{row.path})
 			if ok == row.unclear {
 				t.Fatalf("read: %t, want other than %v", ok, row.unclear)
 			}
@@ -79,6 +79,6 @@ func FuzzReadTimes(f *testing.F) {
 	film := mediatest.Read(f, ffmpegtest.Make(f, "film.mp4", ffmpegtest.With(ffmpegtest.KeyedArgs, "-movflags", "+faststart")...))
 	f.Add(film[:bytes.Index(film, []byte("mdat"))+4])
 	f.Fuzz(func(t *testing.T, data []byte) {
-		ffmpeg.ReadTimes(mediatest.Write(t, "in.mp4", data))
+		ffmpeg.ReadTimes(t.Context(), ffmpeg.OwnFile{mediatest.Write(t, "in.mp4", data)})
 	})
 }

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ type Result struct {
 type Invocation struct {
 	Args           []string
 	Dir            string   // its working folder; empty: none of its own
+	InputDir       string   // replaces Dir by a folder that it may only read; see [OwnFile]
 	Output         string   // empty: analysis only
 	Inputs         []string // which the log must not name
 	Duration       float64  // expected seconds of output, 0 for unknown
@@ -122,6 +124,9 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		FileBytes: uint64(m.MaxBytes) + headroom,
 		urgency:   m.urgency,
 	}
+	if m.InputDir != "" {
+		limits.OpenFiles = MaxInputFiles + MaxOpenFiles
+	}
 	if !m.Card.IsZero() {
 		limits.stall = cardStall(limits.stall, m.urgency)
 	}
@@ -152,8 +157,8 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
 		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.Args))),
-		dir:     m.Dir,
-		own:     true,
+		dir:     cmp.Or(m.InputDir, m.Dir),
+		own:     m.InputDir == "",
 		reads:   m.Inputs,
 		usesGPU: !m.Card.IsZero(),
 		stdout:  stdout,

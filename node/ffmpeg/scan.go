@@ -21,13 +21,14 @@ func (r *Runner) ScanInput(ctx context.Context, p *Params) error {
 	}
 	defer f.Close()
 	defer r.RecoverParser()
+	BeginPhase(ctx, Reading, f.Size)
 	if p.Scan, err = mpeg.ScanPackets(stoppable{ctx, io.NewSectionReader(f, 0, f.Size)}, p.Info); err != nil {
 		return fmt.Errorf("read the packets: %w", err)
 	}
 	return nil
 }
 
-// A stoppable reads until its context ends. Its bytes count for [WithActivity].
+// A stoppable reads until its context ends.
 type stoppable struct {
 	ctx  context.Context
 	from io.Reader
@@ -37,9 +38,7 @@ func (s stoppable) Read(b []byte) (int, error) {
 	if err := s.ctx.Err(); err != nil {
 		return 0, err
 	}
-	n, err := s.from.Read(b)
-	activityOf(s.ctx).Add(int64(n))
-	return n, err
+	return s.from.Read(b)
 }
 
 // DiscontinuityArgs is like the function of that name, but keeps the pauses and overlaps of a track.

@@ -2,6 +2,7 @@ package ffmpeg
 
 import (
 	"io"
+	"os"
 	"runtime/debug"
 
 	"malla/node/media"
@@ -64,4 +65,14 @@ func (r *Runner) RecoverParser() {
 	if p := recover(); p != nil {
 		r.log.Error("panic while parsing the tags of a file", "panic", p, "stack", string(debug.Stack()))
 	}
+}
+
+// openSized opens a file, which the caller must close, and returns its size.
+func openSized(path string) (*os.File, int64, error) {
+	st, err := os.Stat(path)
+	if err != nil {
+		return nil, 0, err
+	}
+	f, err := os.Open(path)
+	return f, st.Size(), err
 }

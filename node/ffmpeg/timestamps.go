@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 
@@ -48,38 +47,47 @@ func (t Timing) Media() []StreamTiming {
 }
 
 // timesArgs returns the ffprobe arguments that list all packets of a file that malla wrote.
-func timesArgs(path string, c media.Container) []string {
+func timesArgs(f OwnFile, c media.Container) []string {
 	args := ffprobeArgs("error", "-print_format", "compact=nokey=1",
 		"-show_entries", "packet=stream_index,pts,dts,duration:stream=index,codec_name,codec_type,time_base:format=duration")
-	args = append(args, OwnGuardArgs(c, DemuxerList, string(NUT))...)
-	return append(args, "-i", "file:"+path)
+	args = append(args, f.GuardArgs(c, DemuxerList, string(NUT))...)
+	return append(args, "-i", f.URL())
 }
 
 // ListPackets reads the packet timestamps of a file that malla wrote.
-func (r *Runner) ListPackets(ctx context.Context, path string, c media.Container) (Timing, error) {
+func (r *Runner) ListPackets(ctx context.Context, f OwnFile, c media.Container) (Timing, error) {
 	if c == media.MOV {
-		if t, ok := readTimes(path); ok {
+		if t, ok := readTimes(ctx, f); ok {
 			return t, nil
 		}
 	}
-	return r.ProbePackets(ctx, path, c)
+	return r.probePackets(ctx, f, c)
 }
 
 // ProbePackets implements [Runner.ListPackets] with ffprobe, which reads the whole file. It returns
 // [ErrBadOutput] only if the file is to blame.
 func (r *Runner) ProbePackets(ctx context.Context, path string, c media.Container, options ...string) (Timing, error) {
-	if err := CheckPath(path); err != nil {
+	return r.probePackets(ctx, OwnFile{path}, c, options...)
+}
+
+func (r *Runner) probePackets(ctx context.Context, f OwnFile, c media.Container, options ...string) (Timing, error) {
+	if err := f.Check(); err != nil {
 		return Timing{}, err
 	}
-	st, err := os.Stat(path)
+	opened, err := f.Open(ctx)
 	if err != nil {
 		return Timing{}, fmt.Errorf("check the output: %w", err)
 	}
+	opened.Close()
+
 	var table *timesTable
-	limits := r.ReadLimits(st.Size(), Film)
+	path, limits := f[0], r.ReadLimits(opened.Size, Film)
+	limits.OpenFiles = uint64(MaxOpenFiles + len(f))
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		table = &timesTable{}
-		return runChild(ctx, r.tools.ffprobe(slices.Concat(options, timesArgs(path, c)), &RowWriter{Take: table.take}, limits))
+		lister := r.tools.ffprobe(slices.Concat(options, timesArgs(f, c)), &RowWriter{Take: table.take}, limits)
+		lister.dir = f.Dir()
+		return runChild(ctx, lister)
 	})
 	tooMuch := errors.Is(err, errWall) || errors.Is(err, indexer.ErrTooMany)
 	if err != nil && !tooMuch {
@@ -167,26 +175,16 @@ func (s StreamTiming) Span() float64 {
 // readTimes reads the packet timestamps of an MP4 that malla wrote from its index alone, as a
 // player would. This avoids starting ffprobe, which reads the whole file. If anything is unclear,
 // ok is false and the caller must use ffprobe. Codecs are not filled in.
-func readTimes(path string) (t Timing, ok bool) {
-	f, size, err := openSized(path)
+func readTimes(ctx context.Context, file OwnFile) (t Timing, ok bool) {
+	f, err := file.Open(ctx)
 	if err != nil {
 		return Timing{}, false
 	}
 	defer f.Close()
-	tracks, seconds, ok := mp4.ReadPacketTimes(f, size)
+	tracks, seconds, ok := mp4.ReadPacketTimes(f, f.Size)
 	t.Length = seconds
 	for _, track := range tracks {
 		t.Streams = append(t.Streams, StreamTiming{Kind: track.Type, Base: track.TimeBase, Times: track.Times, End: track.End})
 	}
 	return t, ok
-}
-
-// openSized opens a file, which the caller must close, and returns its size.
-func openSized(path string) (*os.File, int64, error) {
-	st, err := os.Stat(path)
-	if err != nil {
-		return nil, 0, err
-	}
-	f, err := os.Open(path)
-	return f, st.Size(), err
 }

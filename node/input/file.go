@@ -82,11 +82,18 @@ func (s Source) Open(ctx context.Context, path string, want Want) (*File, error)
 // Place makes a file with all bytes at path, which the caller removes and must not write to. It is for malla's own
 // files, such as finished segments, which need no check.
 func (s Source) Place(ctx context.Context, path string) error {
-	f, err := s.Open(ctx, path, Want{Spans: All()})
-	if err == nil {
-		f.closeHandles()
-	}
+	_, err := s.PlaceChunks(ctx, path, 1)
 	return err
+}
+
+// PlaceChunks is like [Source.Place], but needs no copy for up to that many chunks. The first has the path.
+func (s Source) PlaceChunks(ctx context.Context, path string, most int) (ffmpeg.OwnFile, error) {
+	f, err := s.Open(ctx, path, Want{Spans: All(), Files: most})
+	if err != nil {
+		return nil, err
+	}
+	f.closeHandles()
+	return f.Paths, nil
 }
 
 // Params returns the input of a run of FFmpeg.
@@ -135,13 +142,32 @@ func (f *File) FillFrom(from Ranges, spans ...media.Span) error {
 	f.copied += bytes
 	for _, g := range f.gaps {
 		read := func(s media.Span) (io.Reader, error) {
-			return from.Range(media.Span{From: g.at.From + s.From, To: g.at.From + s.To})
+			r, err := from.Range(media.Span{From: g.at.From + s.From, To: g.at.From + s.To})
+			if s.To-s.From < longCopy {
+				return r, err
+			}
+			return activeReader{f.ctx, r}, err
 		}
 		if err := g.Fill(read, g.inside(spans)...); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// longCopy is the number of bytes from which a copy shows its progress. The kernel could make a shorter one by itself.
+const longCopy = 256 << 20
+
+// The bytes of an activeReader count for [ffmpeg.WithActivity].
+type activeReader struct {
+	ctx  context.Context
+	from io.Reader
+}
+
+func (r activeReader) Read(p []byte) (int, error) {
+	n, err := r.from.Read(p)
+	ffmpeg.AddActivity(r.ctx, n)
+	return n, err
 }
 
 // Filling returns a reader that adds to the file whatever is read.

@@ -68,8 +68,10 @@ func (f *File) linkChunks(path string) (_ []piece, ok bool) {
 		return nil, false
 	}
 
-	// A link keeps a chunk that was fetched on the disk, even if the cache drops it.
-	release, err := f.reserve(min(f.source.size, int64(len(wanted))*blobs.ChunkSize))
+	// A link keeps a chunk that was fetched on the disk, even if the cache drops it. From then on the disk counts it, and
+	// a chunk that was here takes no space at all.
+	atOnce := max(parallelLinks*blobs.ChunkSize, f.want.Unreserved+1)
+	release, err := f.reserve(min(f.source.size, int64(len(wanted))*blobs.ChunkSize, atOnce))
 	if err != nil {
 		return nil, false
 	}

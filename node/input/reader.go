@@ -83,6 +83,9 @@ func (r *Reader) ReadAt(p []byte, at int64) (int, error) {
 	return n, err
 }
 
+// Skipper returns a reader for a parser that skips most of the file.
+func (r *Reader) Skipper() io.ReaderAt { return ffmpeg.NewSkipper(r.ctx, r, r.served) }
+
 // Range implements [Ranges], from the source itself and not through a link.
 func (r *Reader) Range(s media.Span) (io.Reader, error) {
 	if r.ranges == nil {

@@ -29,6 +29,10 @@ type TrackTimes struct {
 	Styled bool     // a subtitle in Matroska starts with a tag for its position or its font
 }
 
+// A TimesWatcher is told which second of a file has been reached, and can ask for the times of the tracks until then.
+// Reading goes on when it returns.
+type TimesWatcher func(second float64, soFar func() []TrackTimes)
+
 // A Period is a range of time, in seconds.
 type Period struct{ From, To float64 }
 

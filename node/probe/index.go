@@ -59,7 +59,7 @@ func (o *outlined) listBlocks() *matroska.BlockLister {
 	blocks := &matroska.BlockLister{}
 	var err error
 	if o.Served() {
-		err = blocks.ListFile(o, o.size)
+		err = blocks.ListFile(o.Skipper(), o.size)
 	} else {
 		_, err = io.CopyBuffer(blocks, io.NewSectionReader(o, 0, o.size), make([]byte, 256<<10))
 	}
@@ -165,6 +165,8 @@ func (p *Prober) indexItem(ctx context.Context, item *state.Media) (media.Index,
 	if err := p.CanProbe(); err != nil {
 		return media.Index{}, err
 	}
+	ctx, done := p.watchIndexing(ctx, item.Content.Blob)
+	defer done()
 	f, err := p.open(ctx, item.Content.Blob)
 	if err != nil {
 		return media.Index{}, err

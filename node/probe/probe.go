@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
+	"sync"
 
 	"golang.org/x/sync/semaphore"
 
@@ -58,6 +59,7 @@ type Prober struct {
 	cfg      Config
 	probing  *semaphore.Weighted // one place for each processor
 	indexing *semaphore.Weighted
+	indexed  sync.Map // ref of a blob that is being indexed -> *atomic.Int64, the bytes read so far
 }
 
 // indexers is the number of indexes built concurrently. Indexing six million frames takes a few
@@ -69,7 +71,7 @@ func New(cfg Config) (*Prober, error) {
 	if err := errors.Join(os.RemoveAll(cfg.Scratch), os.MkdirAll(cfg.Scratch, 0o700)); err != nil {
 		return nil, fmt.Errorf("empty scratch folder: %w", err)
 	}
-	return &Prober{cfg, semaphore.NewWeighted(int64(runtime.GOMAXPROCS(0))), semaphore.NewWeighted(indexers)}, nil
+	return &Prober{cfg: cfg, probing: semaphore.NewWeighted(int64(runtime.GOMAXPROCS(0))), indexing: semaphore.NewWeighted(indexers)}, nil
 }
 
 // CanProbe returns the reason why this node cannot look into files, or nil.

@@ -49,10 +49,26 @@ func (r DryRun) Print(w io.Writer) error {
 	for _, n := range r.Notes {
 		fmt.Fprintln(w, screen.Printable(LabelExpected+": "+n.Text))
 	}
+	if text := r.diskText(); text != "" {
+		fmt.Fprintln(w, text)
+	}
 	if r.Whole != "" {
 		fmt.Fprintln(w, screen.Printable(LabelWhole+": "+r.Whole))
 	}
 	return err
+}
+
+// diskText says how much space the conversion needs, unless that is little.
+func (r DryRun) diskText() string {
+	const worthTelling = 1e9 // bytes
+	switch {
+	case r.Disk < worthTelling:
+		return ""
+	case r.OtherDisks == 0:
+		return "Disk space: about " + console.Size(r.Disk) + " besides the source."
+	}
+	return fmt.Sprintf("Disk space: about %s besides the source on the node that joins the segments, and %s on the others together.",
+		console.Size(r.Disk), console.Size(r.OtherDisks))
 }
 
 func trackFormatText(f api.TrackFormat) string {

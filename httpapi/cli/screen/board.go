@@ -36,6 +36,7 @@ type Batch struct {
 // A File is one conversion on a board.
 type File struct {
 	Upload, Download Transfer
+	Read             float64 // percent of the file that a node has read before its job exists
 
 	id, name string
 	size     int64
@@ -86,8 +87,8 @@ func (b *Board) SetJob(f *File, job api.Job, now time.Time) {
 		b.events = append(b.events, "Starting "+f.name+" again with "+job.Encoder+", as "+job.EncoderReason+".")
 	}
 	for _, task := range NewAttempts(old, job) {
-		if len(task.Attempts) > 0 && task.State != "waiting" {
-			b.events = append(b.events, Takeover(task, b.taskName(f, task))+".")
+		if text := Takeover(task, b.taskName(f, task)); text != "" && task.State != "waiting" {
+			b.events = append(b.events, text+".")
 		}
 	}
 }

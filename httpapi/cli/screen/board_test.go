@@ -133,6 +133,17 @@ func TestBoardFollowsTheMesh(t *testing.T) {
 			b.SetJob(f, filmWithoutDesk("laptop"), at(20))
 			b.SetJob(f, filmWithoutDesk("laptop"), at(20))
 		}, "2 desk offline 0 laptop took over segment 2", []string{"laptop takes over segment 2 from desk."}},
+		"a segment has only waited for the upload": {func(b *Board, f *File) {
+			job := filmWithoutDesk("laptop")
+			job.Tasks[2].Attempts[0].Reason = api.AwaitedUpload
+			b.SetJob(f, job, at(20))
+		}, "laptop online 1 segment 2", nil},
+		"the audio is checked": {func(b *Board, f *File) {
+			job := film()
+			job.Tasks[0].Phase, job.Tasks[0].PhaseProgress = api.PhaseCheck, 40
+			b.SetJob(f, job, at(20))
+		}, "checking 40%, on attic", nil},
+		"the file is read before its job exists": {func(b *Board, f *File) { *f = File{name: "film.mkv", Read: 30} }, "reading the file 30%", nil},
 		"the lane outlasts its file": {func(b *Board, f *File) {
 			job := filmWithoutDesk("laptop")
 			job.ID, job.Status, job.Tasks[2].State = "other", api.Completed, "finished"

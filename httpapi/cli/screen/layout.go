@@ -134,9 +134,11 @@ func (b *Board) activity(f *File) string {
 		switch {
 		case s.state != running:
 		case s.name == "Video":
-			phrases = append(phrases, fmt.Sprintf("%d of %d segments", f.job.SegmentsDone, f.job.Segments))
+			phrases = append(phrases, list(fmt.Sprintf("%d of %d segments", f.job.SegmentsDone, f.job.Segments), s.phase))
 		case s.name == "Convert":
-			phrases = append(phrases, "converting "+s.detail)
+			phrases = append(phrases, cmp.Or(s.phase, "converting")+" "+s.detail)
+		case s.phase != "":
+			phrases = append(phrases, strings.ToLower(s.name)+": "+s.phase)
 		default:
 			phrases = append(phrases, strings.ToLower(s.name)+" "+s.status())
 		}
@@ -145,7 +147,7 @@ func (b *Board) activity(f *File) string {
 	case len(phrases) > 0:
 		return list(phrases...)
 	case f.isBeingRead():
-		return "reading"
+		return "reading" + f.readText()
 	case f.job.Status == api.Completed:
 		return "saving"
 	}

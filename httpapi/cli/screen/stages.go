@@ -14,6 +14,7 @@ type stage struct {
 	state   stageState
 	percent float64
 	detail  string
+	phase   string // such as "checking 40%", while no task of it encodes
 }
 
 type stageState int
@@ -51,7 +52,7 @@ func (b *Board) stages(f *File) []stage {
 	if b.Transfers {
 		upload := f.Upload.stage("Upload")
 		if !f.Upload.begun() && f.job.ID != "" {
-			upload = stage{"Upload", done, 100, "already in the mesh"}
+			upload = stage{name: "Upload", state: done, percent: 100, detail: "already in the mesh"}
 		}
 		all = slices.Insert(all, 0, upload)
 	}
@@ -59,7 +60,7 @@ func (b *Board) stages(f *File) []stage {
 		all = append(all, f.Download.stage("Download"))
 	}
 	if f.isBeingRead() {
-		all[0].detail = "reading the file"
+		all[0].detail = "reading the file" + f.readText()
 	}
 	return all
 }
@@ -67,8 +68,32 @@ func (b *Board) stages(f *File) []stage {
 // isBeingRead reports whether the command still compares the file with those of the mesh, or examines it.
 func (f *File) isBeingRead() bool { return f.job.ID == "" && !f.Upload.begun() }
 
+// readText returns a text such as " 40%", or "" if it is not known how much of the file is read.
+func (f *File) readText() string {
+	if f.Read == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" %.0f%%", f.Read)
+}
+
+var phaseVerbs = map[string]string{api.PhaseRead: "reading", api.PhaseCheck: "checking", api.PhaseStore: "storing"}
+
+// phaseText returns a text such as "checking 40%" for the running tasks of a stage, or "" if one of them encodes.
+func phaseText(tasks []api.Task) (text string) {
+	for _, t := range tasks {
+		switch verb := phaseVerbs[t.Phase]; {
+		case t.State != "assigned":
+		case verb == "":
+			return ""
+		default:
+			text = cmp.Or(text, fmt.Sprintf("%s %.0f%%", verb, t.PhaseProgress))
+		}
+	}
+	return text
+}
+
 func taskStage(name string, tasks []api.Task) stage {
-	s := stage{name: name}
+	s := stage{name: name, phase: phaseText(tasks)}
 	var nodes []string // that work on it
 	var finished int
 	var weight float64
@@ -101,9 +126,9 @@ func (t Transfer) stage(name string) stage {
 	case !t.begun():
 		return stage{name: name}
 	case !t.running():
-		return stage{name, done, 100, size(t.total)}
+		return stage{name: name, state: done, percent: 100, detail: size(t.total)}
 	}
-	s := stage{name, running, min(99, 100*float64(t.done)/float64(t.total)), size(t.done) + " of " + size(t.total)}
+	s := stage{name: name, state: running, percent: min(99, 100*float64(t.done)/float64(t.total)), detail: size(t.done) + " of " + size(t.total)}
 	if speed := t.speed(); speed > 0 {
 		s.detail += ", " + size(int64(speed)) + "/s"
 	}
@@ -127,7 +152,7 @@ func stageRows(stages []stage, width int) (lines []string) {
 		if width < narrow {
 			bar = ""
 		}
-		lines = append(lines, "  "+pad(s.name, 9)+" "+bar+pad(s.status(), 8)+" "+s.detail)
+		lines = append(lines, "  "+pad(s.name, 9)+" "+bar+pad(s.status(), 8)+" "+list(s.phase, s.detail))
 	}
 	return lines
 }

@@ -69,12 +69,17 @@ func NewAttempts(old, job api.Job) []api.Task {
 	return slices.DeleteFunc(slices.Clone(job.Tasks), func(t api.Task) bool { return t.Node == "" || t.Attempt == attempts[t.ID] })
 }
 
-// Takeover says who runs a task again, such as "desk takes over segment 3 from laptop". It is empty for a first attempt.
+// Takeover says who runs a task again, such as "desk takes over segment 3 from laptop". It is empty for a first attempt, and for
+// a task that has only waited for the rest of the upload.
 func Takeover(task api.Task, name string) string {
 	if len(task.Attempts) == 0 {
 		return ""
 	}
-	if from := task.Attempts[len(task.Attempts)-1].Node; from != task.Node {
+	last := task.Attempts[len(task.Attempts)-1]
+	if last.Reason == api.AwaitedUpload {
+		return ""
+	}
+	if from := last.Node; from != task.Node {
 		return fmt.Sprintf("%s takes over %s from %s", task.Node, name, from)
 	}
 	return task.Node + " repeats " + name

@@ -59,7 +59,9 @@ func (f *conversion) showPlan(ctx context.Context) error {
 	}
 	ask := f.opts.Request
 	ask.InputFile, ask.Subtitles = f.input.ID, f.subtitles
+	stop := f.showReading(ctx)
 	planned, err := api.Persist(ctx, func() (api.ConversionPlan, error) { return f.client.PlanConversion(ctx, ask) })
+	stop()
 	if err != nil {
 		return err
 	}

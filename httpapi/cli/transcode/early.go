@@ -3,6 +3,7 @@ package transcode
 import (
 	"context"
 	"io"
+	"net/http"
 	"sync"
 	"time"
 
@@ -40,25 +41,25 @@ func (f *conversion) mayBeginEarly() bool {
 	return !f.opts.Request.Estimate && !f.dry && f.unreviewed == nil && f.film == nil
 }
 
-// beginEarly requests the conversion of an input that may turn out wrong. It returns the ID of the job, or "".
-func (f *conversion) beginEarly(ctx context.Context, input string) string {
+// beginEarly requests the conversion of an input that may turn out wrong. It returns the ID of the job, or "" and perhaps the reason.
+func (f *conversion) beginEarly(ctx context.Context, input string) (string, error) {
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a job that nobody knows would stay
 	defer cancel()
 	if ctx.Err() != nil || !f.mayBeginEarly() {
-		return ""
+		return "", nil
 	}
 	queued, err := f.client.Convert(asking, f.request(input))
 	if err != nil {
-		return ""
+		return "", err
 	}
 	f.early.mu.Lock()
 	defer f.early.mu.Unlock()
 	f.early.job = queued.JobID
-	return queued.JobID
+	return queued.JobID, nil
 }
 
 // convertDuringUpload begins the conversion of the upload at location, and shows its progress until ctx ends. If the
-// user cancels the job, it calls fail.
+// user cancels the job, or it cannot fit, it calls fail.
 func (f *conversion) convertDuringUpload(ctx context.Context, file io.ReaderAt, location string, fail func(error)) {
 	early, size := api.EarlyInput{TailBytes: firstTail}, f.source.Size
 	for try := 0; try < tailTries && early.TailBytes > 0 && early.TailBytes <= size; try++ {
@@ -71,7 +72,10 @@ func (f *conversion) convertDuringUpload(ctx context.Context, file io.ReaderAt, 
 	if early.InputFile == "" {
 		return
 	}
-	id := f.beginEarly(ctx, early.InputFile)
+	id, err := f.beginEarly(ctx, early.InputFile)
+	if api.StatusOf(err) == http.StatusInsufficientStorage { // the upload would be in vain
+		fail(err)
+	}
 	if id == "" {
 		return
 	}

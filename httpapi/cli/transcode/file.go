@@ -125,7 +125,9 @@ func (f *conversion) attempt(ctx context.Context) (job api.Job, err error) {
 	if err := f.provideInput(ctx); err != nil {
 		return job, err
 	}
+	stop := f.showReading(ctx)
 	queued, err := api.Persist(ctx, func() (api.Converting, error) { return f.client.Convert(ctx, f.request(f.input.ID)) })
+	stop()
 	if err != nil {
 		return job, err
 	}

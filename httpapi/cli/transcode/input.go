@@ -84,7 +84,7 @@ func (f *conversion) provideInput(ctx context.Context) (err error) {
 	f.report.reading(f.filePair)
 
 	if len(f.candidates) == 1 && f.size >= earlyFile && !f.reused {
-		f.beginEarly(ctx, f.candidates[0].ID)
+		_, _ = f.beginEarly(ctx, f.candidates[0].ID) // the usual request follows
 	}
 	for _, known := range f.candidates {
 		if sum, _ := hash(); sum == known.SHA256 && !f.reused {

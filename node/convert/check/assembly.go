@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
+	"sync"
 
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
@@ -15,7 +15,7 @@ import (
 
 // A File is a file that malla wrote.
 type File struct {
-	Path      string // absolute
+	Paths     ffmpeg.OwnFile
 	Container media.Container
 }
 
@@ -31,18 +31,23 @@ type Assembly struct {
 
 // Verify compares every timestamp of the output with its sources. It returns [ffmpeg.ErrMismatch] if they differ.
 func (a Assembly) Verify(ctx context.Context, r *ffmpeg.Runner) error {
-	out, err := listJoined(ctx, r, a.Output.Path, a.Output.Container, a.Tracks)
+	var rest ffmpeg.Timing
+	var restErr error
+	var listing sync.WaitGroup // all nodes wait for this
+	if a.Rest.Paths != nil {
+		listing.Go(func() { rest, restErr = listJoined(ctx, r, a.Rest, a.Tracks.Without("video")) })
+	}
+	out, err := listJoined(ctx, r, a.Output, a.Tracks)
+	listing.Wait()
+
 	if err != nil && !errors.Is(err, ffmpeg.ErrBadOutput) {
 		return err // not a mismatch, which would cause a complete re-encode
 	}
 	if err != nil {
-		return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The joined video cannot be read.", Log: ffmpeg.LogText(err.Error(), a.Output.Path)}
+		return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The joined video cannot be read.", Log: ffmpeg.LogText(err.Error(), a.Output.Paths...)}
 	}
-	var rest ffmpeg.Timing
-	if a.Rest.Path != "" {
-		if rest, err = listJoined(ctx, r, a.Rest.Path, a.Rest.Container, a.Tracks.Without("video")); err != nil {
-			return err
-		}
+	if restErr != nil {
+		return restErr
 	}
 	if a.Output.Container == media.AVI {
 		placeFirst(out.Film(), a.Index, a.Frames.From)
@@ -141,18 +146,23 @@ func endsInSliver(s ffmpeg.StreamTiming) bool {
 // listJoined is like [ffmpeg.Runner.ListPackets] for the output of [encode.Encoder.Assemble] or, without a video, of [encode.Encoder.Audio].
 // TrueHD has 1,200 packets a second, which ffprobe needs minutes to list. So in Matroska, ffprobe then lists only the
 // video, and the other tracks have only their first time, their end and their number of packets.
-func listJoined(ctx context.Context, r *ffmpeg.Runner, path string, container media.Container, c plan.Tracks) (t ffmpeg.Timing, err error) {
-	var d Description
-	if container == media.Matroska && slices.ContainsFunc(c.Sounds(), func(s media.Stream) bool { return spec.IsTrueHD(s) && c.Copies(s) }) {
-		if d, err = Describe(ctx, r, media.Info{Container: container}, path); err != nil {
-			return t, err
-		}
+func listJoined(ctx context.Context, r *ffmpeg.Runner, f File, c plan.Tracks) (t ffmpeg.Timing, err error) {
+	if f.Container != media.Matroska || !c.CopiesTrueHD() {
+		return r.ListPackets(ctx, f.Paths, f.Container)
 	}
-	if d.Times == nil {
-		return r.ListPackets(ctx, path, container)
-	}
+	var video sync.WaitGroup // both readers then share the system's cache
 	if c.Film() != nil {
-		t, err = r.ProbePackets(ctx, path, container, "-select_streams", "0")
+		video.Go(func() { t, err = r.ProbePackets(ctx, f.Paths[0], f.Container, "-select_streams", "0") })
+	}
+	d, unread := Describe(ctx, r, media.Info{Container: f.Container}, f.Paths...)
+	video.Wait()
+
+	switch {
+	case unread != nil:
+		return t, unread
+	case d.Times == nil:
+		return r.ListPackets(ctx, f.Paths, f.Container)
+	case c.Film() != nil:
 		d.Times = d.Times[1:]
 	}
 	millis := func(seconds float64) int64 { return int64(math.Round(1000 * seconds)) }

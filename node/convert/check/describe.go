@@ -20,7 +20,12 @@ type Description struct {
 
 // Describe completes the probe result of a file, which may be stored in several parts. It starts no
 // process.
-func Describe(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths ...string) (d Description, err error) {
+func Describe(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths ...string) (Description, error) {
+	return Follow(ctx, r, info, paths, nil)
+}
+
+// Follow is like [Describe], and tells reached how far it has read a Matroska file. reached may be nil.
+func Follow(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths []string, reached media.TimesWatcher) (d Description, err error) {
 	d.Info = info
 	began := time.Now()
 	f, err := ffmpeg.OpenMultiFile(ctx, paths)
@@ -29,10 +34,23 @@ func Describe(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths ...s
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	if d.Times, err = mediafile.Timeline(f, f.Size, info); err != nil {
+	if d.Times, err = mediafile.FollowTimeline(f.Skipper(ctx), f.Size, info, reached); err != nil {
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
 	}
 	d.TagNames = mediafile.TagNames(f, f.Size, d.Info)
-	d.Took = time.Since(began)
+	if reached == nil { // otherwise it has mostly waited
+		d.Took = time.Since(began)
+	}
 	return d, nil
+}
+
+// TagNames returns those of a [Description], without reading the packets.
+func TagNames(ctx context.Context, r *ffmpeg.Runner, info media.Info, file ffmpeg.OwnFile) ([]string, error) {
+	f, err := file.Open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	defer r.RecoverParser()
+	return mediafile.TagNames(f, f.Size, info), nil
 }

@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,7 @@ func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, p
 		return Report{}, err
 	}
 	a.tracks = a.tracks.AsEncoded("video")
-	if a.read.passedOn, err = readPassedHeader(j.Rest); err != nil {
+	if a.read.passedOn, err = readPassedHeader(j.file(j.Rest)...); err != nil {
 		return Report{}, err
 	}
 	report, err := e.join(ctx, a, x, j, progress)
@@ -73,18 +74,20 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 	}
 	m := e.invocation(a, args)
 	m.Inputs, m.Duration = append(slices.Clone(j.Parts), j.Rest, listed), a.plan.Duration()
+	m.InputDir = j.chunksDir()
 	report.Result, err = e.runner.Produce(ctx, m, progress)
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
 	}
 	if err == nil {
-		err = e.edit(a, &report).settleJoinedDolby(j.Parts)
+		a.beginJoinedCheck(ctx, j)
+		err = e.edit(a, &report).settleJoinedDolby(j)
 	}
 	if err == nil {
 		err = e.edit(a, &report).completeHeader(ctx)
 	}
 	if err == nil {
-		err = e.edit(a, &report).completeJoinedTags(ctx, j.Rest)
+		err = e.edit(a, &report).completeJoinedTags(ctx, j.file(j.Rest))
 	}
 	if err == nil {
 		err = a.assembly(x, j).Verify(ctx, e.runner)
@@ -105,7 +108,25 @@ type Join struct {
 	Rest     string          // absolute path of the output of [Encoder.Audio]
 	Damage   []damage.Spot   // from the reports of all these
 
+	Chunks map[string]ffmpeg.OwnFile // path of a part or of Rest -> all its files, if that is only the first; they share one folder
+
 	leads map[int]int64 // number of a part -> its [leadOf]
+}
+
+// file returns all of a part, or of Rest.
+func (j Join) file(path string) ffmpeg.OwnFile {
+	if chunks := j.Chunks[path]; chunks != nil {
+		return chunks
+	}
+	return ffmpeg.OwnFile{path}
+}
+
+// chunksDir returns the folder in which FFmpeg must run, or "".
+func (j Join) chunksDir() (dir string) {
+	for _, f := range j.Chunks {
+		dir = cmp.Or(dir, f.Dir())
+	}
+	return dir
 }
 
 // leadOf returns the microseconds from the start of a part to its first frame. FFmpeg joins parts by their starts. A
@@ -141,12 +162,12 @@ func (j Join) list(x media.Index, r *ffmpeg.Runner) (string, error) {
 	var b strings.Builder
 	b.WriteString("ffconcat version 1.0\n")
 	for i, s := range j.Segments {
-		path := j.Parts[i]
-		if err := ffmpeg.CheckPath(path); err != nil {
+		part := j.file(j.Parts[i])
+		if err := part.Check(); err != nil {
 			return "", err
 		}
 		// Within quotes, only the quote is special. The backslashes of Windows are not.
-		fmt.Fprintf(&b, "file 'file:%s'\n", strings.ReplaceAll(path, `'`, `'\''`))
+		fmt.Fprintf(&b, "file '%s'\n", strings.ReplaceAll(part.URL(), `'`, `'\''`))
 		if i+1 < len(j.Segments) {
 			start, next := frameOffset(x, j, s.From)-j.leads[i], frameOffset(x, j, s.To)-j.leads[i+1]
 			fmt.Fprintf(&b, "duration %s\n", ffmpeg.TimeText(next-start))
@@ -169,18 +190,22 @@ var partsGuardArgs = ffmpeg.OwnGuardArgs("concat", "concat", string(media.MOV), 
 // joinArgs returns the arguments for the ffmpeg that joins the segments. Dispositions are set again
 // because ffmpeg picks its own when it merges streams.
 func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
-	if err := errors.Join(ffmpeg.CheckPath(a.Output), ffmpeg.CheckPath(j.Rest), ffmpeg.CheckPath(list)); err != nil {
+	restFile, partsGuard := j.file(j.Rest), partsGuardArgs
+	if err := errors.Join(ffmpeg.CheckPath(a.Output), restFile.Check(), ffmpeg.CheckPath(list)); err != nil {
 		return nil, err
+	}
+	if j.chunksDir() != "" {
+		partsGuard = ffmpeg.AllowChunks(partsGuard)
 	}
 	film, _ := a.Info.Video()
 	rest := nonVideoTarget(a)
 	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds) - j.leads[0]
 	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", "-seek_timestamp", "1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
-	args = append(args, partsGuardArgs...)
+	args = append(args, partsGuard...)
 	args = append(args, "-safe", "0", "-i", "file:"+list)
 	args = append(args, "-threads", "1", "-seek_timestamp", "1")
-	args = append(args, ffmpeg.OwnGuardArgs(rest.container, ffmpeg.DemuxerNames[media.MOV], "matroska,webm", string(tagsOnly))...)
-	args = append(args, "-i", "file:"+j.Rest, "-map", "0:v:0")
+	args = append(args, restFile.GuardArgs(rest.container, ffmpeg.DemuxerNames[media.MOV], "matroska,webm", string(tagsOnly))...)
+	args = append(args, "-i", restFile.URL(), "-map", "0:v:0")
 	if rest.container != tagsOnly {
 		args = append(args, "-map", "1")
 	}

@@ -30,6 +30,7 @@ type attempt struct {
 	// What was read from the input.
 	read          sourceData
 	times         []media.TrackTimes  // by stream index; may be nil
+	input         *inputTimes         // nil: the times are always read first
 	subtitleFiles map[int]string      // stream index -> the file that replaces the track; see [Encoder.rewriteSubtitles]
 	joined        map[int]joinedSound // stream index -> the encoded track; see [Encoder.joinSounds]
 	damage        *damageSearch       // nil: this attempt does not look for damage

@@ -87,6 +87,7 @@ func packetSeconds(sound media.Stream, bytes int) float64 {
 
 func (e *Encoder) readAudioClock(ctx context.Context, a attempt, sound media.Stream) (clock audioClock, err error) {
 	args := []string{"-select_streams", strconv.Itoa(sound.Index), "-show_entries", "packet=pts_time,size"}
+	beginPhaseOf(ctx, ffmpeg.Reading, a.Paths()...)
 	unfit, err := e.runner.ProbeRows(ctx, a.Params, args, func() func([]string) error {
 		clock = audioClock{}
 		return func(f []string) error {

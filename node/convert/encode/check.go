@@ -3,6 +3,7 @@ package encode
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"malla/node/convert/check"
 	"malla/node/convert/note"
@@ -87,11 +88,11 @@ func (o outputCheck) withTrueLength(ctx context.Context, c check.Comparison) (ch
 func (o outputCheck) compareJoined(ctx context.Context, x media.Index, j Join) error {
 	o.attempt.tracks = o.attempt.tracks.AsEncoded("audio") // any track may have been mended
 	a := o.attempt
-	rest, err := check.Describe(ctx, o.encoder.runner, nonVideoInfo(a), j.Rest)
+	tags, err := check.TagNames(ctx, o.encoder.runner, nonVideoInfo(a), j.file(j.Rest))
 	if err != nil {
 		return err
 	}
-	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: rest.TagNames}, Joined: true}
+	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: tags}, Joined: true}
 	c.Damage.Spots = j.Damage
 	if jumps := x.MPEG.Jumps; len(jumps) > 0 {
 		c.Cuts = -float64(jumps[len(jumps)-1].Shift) * x.TimeBase.Float()
@@ -102,13 +103,22 @@ func (o outputCheck) compareJoined(ctx context.Context, x media.Index, j Join) e
 // assembly describes the joined output for the check of its timestamps.
 func (a attempt) assembly(x media.Index, j Join) check.Assembly {
 	joined := check.Assembly{
-		Output: check.File{Path: a.Output, Container: a.plan.Format.Container}, Tracks: a.tracks,
+		Output: check.File{Paths: ffmpeg.OwnFile{a.Output}, Container: a.plan.Format.Container}, Tracks: a.tracks,
 		Index: x, Frames: media.Segment{From: j.Segments[0].From, To: j.Segments[len(j.Segments)-1].To},
 	}
 	if rest := nonVideoTarget(a); rest.container != tagsOnly {
-		joined.Rest, joined.Shift = check.File{Path: j.Rest, Container: rest.container}, float64(rest.shift)/1e6
+		joined.Rest, joined.Shift = check.File{Paths: j.file(j.Rest), Container: rest.container}, float64(rest.shift)/1e6
 	}
 	return joined
+}
+
+// beginJoinedCheck announces the passes of [check.Assembly.Verify] and [outputCheck.compareJoined].
+func (a attempt) beginJoinedCheck(ctx context.Context, j Join) {
+	paths := slices.Concat([]string{a.Output, a.Output}, j.file(j.Rest))
+	if a.tracks.CopiesTrueHD() {
+		paths = append(paths, a.Output)
+	}
+	beginPhaseOf(ctx, ffmpeg.Checking, paths...)
 }
 
 // nonVideoInfo returns what is known about the output of [Encoder.Audio] without probing it.

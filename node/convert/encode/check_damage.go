@@ -34,6 +34,7 @@ func (o outputCheck) findDamage(ctx context.Context, c check.Comparison) (found 
 
 	bounded := o.withLongestPause(c)
 	if search.decoded == nil && (o.report.Complained || lostFrames(bounded) || o.copiesZeros(ctx)) {
+		beginPhaseOf(ctx, ffmpeg.Checking, a.Paths()...)
 		scope := o.damageScope()
 		scope.Times = bounded.In.Times
 		if found, err = o.decodeForDamage(ctx, scope); err != nil {
@@ -54,6 +55,7 @@ func (o outputCheck) findDamage(ctx context.Context, c check.Comparison) (found 
 
 	suspect := search.decoded != nil || mayHaveOutage(a, c.In) || mayHaveSkipped(a, c)
 	if !search.searched && a.plan.Format.Kind == media.Video && suspect {
+		ffmpeg.BeginPhase(ctx, ffmpeg.Checking, in.Size)
 		search.outages, err = damage.Outages(ctx, o.encoder.runner, a.Params, file)
 		if err != nil {
 			return found, err

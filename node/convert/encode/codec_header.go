@@ -36,7 +36,7 @@ func (e *HeaderError) Unwrap() error { return errHeaders }
 func (j Join) checkHeaders() error {
 	headers := make([]string, len(j.Parts))
 	for i, path := range j.Parts {
-		headers[i] = string(ffmpeg.CodecHeader(path))
+		headers[i] = string(ffmpeg.CodecHeader(j.file(path)...))
 	}
 	if slices.Min(headers) != slices.Max(headers) {
 		return &HeaderError{headers}
@@ -78,7 +78,7 @@ func (e *Encoder) normalizeSegment(a attempt, report *ffmpeg.Result) error {
 	}
 	normal := a.Output + ".normal"
 	defer os.Remove(normal)
-	size, err := e.copyWithAV1Header(a.Output, normal, videocodec.WithoutDisplayDelay)
+	size, err := e.copyWithAV1Header(ffmpeg.OwnFile{a.Output}, normal, videocodec.WithoutDisplayDelay)
 	if size == 0 || err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (e *Encoder) withTrueIndex(a attempt, j Join, path string) (Join, error) {
 	if a.plan.Video.Codec.ID != spec.AnyAV1 {
 		return j, nil
 	}
-	size, err := e.copyWithAV1Header(j.Parts[0], path, slices.Clone)
+	size, err := e.copyWithAV1Header(j.file(j.Parts[0]), path, slices.Clone)
 	if size != 0 {
 		j.Parts = append([]string{path}, j.Parts[1:]...)
 	}
@@ -104,16 +104,14 @@ func (e *Encoder) withTrueIndex(a attempt, j Join, path string) (Join, error) {
 
 // copyWithAV1Header copies a segment with the changes of [mp4.RewriteAV1Header], and returns the size of the copy. It returns 0 and
 // writes nothing if there are none, or if it cannot read the segment, which later checks report.
-func (e *Encoder) copyWithAV1Header(from, to string, change func([]byte) []byte) (size int64, err error) {
+func (e *Encoder) copyWithAV1Header(from ffmpeg.OwnFile, to string, change func([]byte) []byte) (size int64, err error) {
 	defer e.runner.FailOnPanic(&err)
-	f, err := os.Open(from)
+	f, err := from.Open(context.Background())
 	if err != nil {
 		return 0, nil
 	}
 	defer f.Close()
-	if size, err = f.Seek(0, io.SeekEnd); err != nil {
-		return 0, nil
-	}
+	size = f.Size
 	patches := mp4.RewriteAV1Header(f, size, change)
 	if patches == nil {
 		return 0, nil

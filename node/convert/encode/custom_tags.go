@@ -121,12 +121,12 @@ func (o outputEditor) completeTags() (err error) {
 }
 
 // completeJoinedTags gives an assembled MP4 the tags of rest, the output of [Encoder.Audio].
-func (o outputEditor) completeJoinedTags(ctx context.Context, rest string) error {
+func (o outputEditor) completeJoinedTags(ctx context.Context, rest ffmpeg.OwnFile) error {
 	a := &o.attempt
 	if a.plan.Format.Container != media.MOV {
 		return nil
 	}
-	in, err := ffmpeg.OpenMultiFile(ctx, []string{rest})
+	in, err := rest.Open(ctx)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package encode
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -178,15 +179,11 @@ func (o outputEditor) rewriteVideo(c media.Container, change media.FrameChange) 
 }
 
 // firstFrameData reads the first frame of a file that FFmpeg has written.
-func firstFrameData(path string, c media.Container, r *dynamichdr.Reader) (dynamichdr.Data, error) {
-	f, err := os.Open(path)
+func firstFrameData(file ffmpeg.OwnFile, c media.Container, r *dynamichdr.Reader) (dynamichdr.Data, error) {
+	f, err := file.Open(context.Background())
 	if err != nil {
 		return dynamichdr.Data{}, fmt.Errorf("read the first frame: %w", err)
 	}
 	defer f.Close()
-	st, err := f.Stat()
-	if err != nil {
-		return dynamichdr.Data{}, fmt.Errorf("read the first frame: %w", err)
-	}
-	return r.FromSample(mediafile.FirstFrame(f, st.Size(), c)), nil
+	return r.FromSample(mediafile.FirstFrame(f, f.Size, c)), nil
 }

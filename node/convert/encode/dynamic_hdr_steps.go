@@ -76,15 +76,15 @@ func (d *dynamicData) shift(seconds float64) {
 }
 
 // settleJoinedDolby keeps Dolby Vision in a joined video only if all its parts have it.
-func (o outputEditor) settleJoinedDolby(parts []string) (err error) {
+func (o outputEditor) settleJoinedDolby(j Join) (err error) {
 	a := o.attempt
 	if !a.plan.Video.DynamicHDR().KeepsDolby() {
 		return nil
 	}
 	defer o.runner.FailOnPanic(&err)
 	codec, with := dynamichdr.Codec(a.plan.Video.Codec.ID), 0
-	for _, path := range parts {
-		first, err := firstFrameData(path, media.MOV, &dynamichdr.Reader{Codec: codec})
+	for _, path := range j.Parts {
+		first, err := firstFrameData(j.file(path), media.MOV, &dynamichdr.Reader{Codec: codec})
 		if err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ func (o outputEditor) settleJoinedDolby(parts []string) (err error) {
 			with++
 		}
 	}
-	if o.report.hasDolby = with == len(parts); o.report.hasDolby || with == 0 {
+	if o.report.hasDolby = with == len(j.Parts); o.report.hasDolby || with == 0 {
 		return nil
 	}
 	o.report.Notes = note.Add(o.report.Notes, note.DolbyVisionMissing.With())
@@ -151,7 +151,7 @@ func (o outputEditor) settleCopiedDolby() (err error) {
 		return nil
 	}
 	r := &dynamichdr.Reader{Codec: dynamichdr.HEVC}
-	first, err := firstFrameData(a.Output, a.plan.Format.Container, r)
+	first, err := firstFrameData(ffmpeg.OwnFile{a.Output}, a.plan.Format.Container, r)
 	switch {
 	case err != nil:
 		return err

@@ -26,10 +26,12 @@ type Encoder struct {
 	runner *ffmpeg.Runner
 	checks checkBudget
 	tried  atomic.Pointer[triedSettings]
+
+	followFrom int64 // bytes of an input from which a copy does not wait for its times; see [Encoder.describeInput]
 }
 
 // New returns an Encoder that uses the runner.
-func New(r *ffmpeg.Runner) *Encoder { return &Encoder{runner: r} }
+func New(r *ffmpeg.Runner) *Encoder { return &Encoder{runner: r, followFrom: 128 << 20} }
 
 // A Task is a request for certain files.
 type Task struct {

@@ -21,7 +21,7 @@ func (e *Encoder) tracksToMend(ctx context.Context, a attempt, in check.Descript
 		return nil
 	}
 	if in.Times == nil && c.Film() != nil && !c.Copied().Film { // the times of a fragmented file show in a copy
-		a.bare, a.damage = true, nil
+		a.bare, a.damage, a.input = true, nil, nil
 		trial, err := e.convertWithFallback(ctx, a.withoutVideo(), func(ffmpeg.Progress) {})
 		return slices.DeleteFunc(a.plan.Mendable(c), func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
 	}

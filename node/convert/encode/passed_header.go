@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/media/mediafile"
 )
@@ -48,8 +50,8 @@ func passHeaderOn(a attempt, report *Report) error {
 }
 
 // readPassedHeader returns the header at the end of a file, or nil if it has none. It leaves a missing file to FFmpeg.
-func readPassedHeader(path string) (*media.Header, error) {
-	f, err := os.Open(path)
+func readPassedHeader(chunks ...string) (*media.Header, error) {
+	f, err := ffmpeg.OpenMultiFile(context.Background(), chunks)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
@@ -57,11 +59,7 @@ func readPassedHeader(path string) (*media.Header, error) {
 		return nil, fmt.Errorf("read the header of the audio: %w", err)
 	}
 	defer f.Close()
-	size, err := f.Seek(0, io.SeekEnd)
-	if err != nil {
-		return nil, fmt.Errorf("read the header of the audio: %w", err)
-	}
-	return parsePassedHeader(f, size)
+	return parsePassedHeader(f, f.Size)
 }
 
 func parsePassedHeader(f io.ReaderAt, size int64) (*media.Header, error) {

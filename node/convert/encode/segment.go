@@ -158,7 +158,7 @@ func (e *Encoder) checkSegment(ctx context.Context, a attempt, x media.Index, s 
 
 // checkTimes is the part of [Encoder.checkSegment] that needs only the output.
 func (e *Encoder) checkTimes(ctx context.Context, a attempt, x media.Index, s media.Segment) (film ffmpeg.StreamTiming, err error) {
-	part, err := e.runner.ListPackets(ctx, a.Output, partOf(a).container)
+	part, err := e.runner.ListPackets(ctx, ffmpeg.OwnFile{a.Output}, partOf(a).container)
 	if err != nil {
 		return film, err
 	}

@@ -126,7 +126,7 @@ func (e *Encoder) indexWindows(ctx context.Context, a attempt, x media.Index, j 
 	}
 	j.Segments, j.leads = slices.Clone(j.Segments), map[int]int64{}
 	for i, s := range j.Segments {
-		part, err := e.runner.ListPackets(ctx, j.Parts[i], partOf(a).container)
+		part, err := e.runner.ListPackets(ctx, j.file(j.Parts[i]), partOf(a).container)
 		if err != nil {
 			return made, j, err
 		}

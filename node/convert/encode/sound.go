@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/node/convert/check"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -82,7 +81,7 @@ func (e *Encoder) encodeSound(ctx context.Context, a attempt, piece plan.SoundPi
 		return ffmpeg.Result{}, errNoPiece
 	}
 	if a.Stream == nil { // the times of a stream are not known yet; if they turn out to matter, the piece is not used
-		in, err := check.Describe(ctx, e.runner, a.Info, a.Paths()...)
+		in, _, err := e.describeInput(ctx, a)
 		if err != nil {
 			return ffmpeg.Result{}, err
 		}

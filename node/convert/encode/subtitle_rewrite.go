@@ -65,6 +65,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 	if err := os.MkdirAll(source.Dir, 0o700); err != nil {
 		return a, nil, fmt.Errorf("write subtitles: %w", err)
 	}
+	beginPhaseOf(ctx, ffmpeg.Reading, a.Paths()...)
 	tracks, err := subtitles.Read(ctx, e.runner, source)
 	if err != nil {
 		return a, nil, err

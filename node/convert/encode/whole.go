@@ -57,9 +57,14 @@ func (e *Encoder) encode(ctx context.Context, a attempt, progress func(ffmpeg.Pr
 	if a, err = e.withBurnText(ctx, a); err != nil {
 		return Report{}, err
 	}
-	a.damage = &damageSearch{}
+	a.damage, a.input = &damageSearch{}, &inputTimes{}
 	rising := &risingProgress{to: progress}
 	report, err := e.convertWithFallback(ctx, a, rising.report)
+	if errors.Is(err, errTimesMatter) {
+		e.runner.Logger().InfoContext(ctx, "starting a copy again", "why", err)
+		rising = &risingProgress{to: progress}
+		report, err = e.convertWithFallback(ctx, a, rising.report)
+	}
 	if err != nil {
 		e.runner.Discard(a.Output)
 		return report, err
@@ -75,7 +80,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 	if err := a.validate(); err != nil {
 		return Report{}, err
 	}
-	in, err := check.Describe(ctx, e.runner, a.Info, a.Paths()...)
+	in, follows, err := e.describeInput(ctx, a)
 	if err != nil {
 		return Report{}, err
 	}
@@ -93,6 +98,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 	}
 	defer os.RemoveAll(a.subtitleDir())
 	var retreats []note.Note
+	first := a.planned()
 	a.Info, retreats = withAudioTimes(a.plan, in)
 	in.Info, a.times = a.Info, in.Times
 	if uneven := e.tracksToMend(ctx, a.planned(), in); len(uneven) > 0 {
@@ -106,21 +112,27 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 			return Report{}, err
 		}
 		tried, styles, err := e.rewriteSubtitles(ctx, a, in)
-		work := passes{encoder: e, asked: progress}
-		if err == nil {
-			tried.joined = e.joinSounds(ctx, tried)
-			err = e.onCard(ctx, tried, ffmpeg.WholeVideo, func(on attempt) (err error) {
-				tried.tracks, err = work.runChecked(ctx, on)
-				return err
-			})
-			for _, joined := range tried.joined {
-				e.runner.Discard(joined.path)
-			}
+		work := passes{encoder: e}
+		run := func(ctx context.Context, ahead *leader) error {
+			work.asked = ahead.watch(progress)
+			return e.runJoined(ctx, &tried, &work)
+		}
+		switch {
+		case err != nil:
+		case follows:
+			in, err = e.whileFollowing(ctx, first, in, run)
+			a.times, tried.times, follows = in.Times, in.Times, false
+		default:
+			err = run(ctx, nil)
+		}
+		if errors.Is(err, errTimesMatter) {
+			return Report{}, err
 		}
 		report := work.report
 		report.Copied, report.copiedSounds = a.tracks.Copied(), a.plan.Audio.OptionalCopies(a.tracks)
 		report.Notes = note.Add(slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats), report.Notes...)
 		if err == nil {
+			beginPhaseOf(ctx, ffmpeg.Checking, a.Output)
 			err = e.edit(a, &report).fixFrameRate(false)
 		}
 		if err == nil {
@@ -154,4 +166,17 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		e.runner.Logger().InfoContext(ctx, "retrying the conversion with a fallback", "err", err, "why", why.Text)
 		a, retreats = less, note.Add(retreats, why)
 	}
+}
+
+// runJoined writes the output with the audio pieces that fit. It leaves the tracks that were written, and those pieces, in a.
+func (e *Encoder) runJoined(ctx context.Context, a *attempt, work *passes) error {
+	a.joined = e.joinSounds(ctx, *a)
+	err := e.onCard(ctx, *a, ffmpeg.WholeVideo, func(on attempt) (err error) {
+		a.tracks, err = work.runChecked(ctx, on)
+		return err
+	})
+	for _, joined := range a.joined {
+		e.runner.Discard(joined.path)
+	}
+	return err
 }

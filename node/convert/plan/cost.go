@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -15,13 +16,15 @@ func (c cost) all() float64 { return c.film + c.rest }
 
 // Measured costs.
 const (
-	StartCost    = 0.06  // CPU seconds for ffmpeg to start and exit
-	DecodeCost   = 2e-9  // CPU seconds to decode a pixel
-	copyCost     = 2e-9  // CPU seconds to copy a byte
-	loudnessCost = 10e-6 // CPU seconds to measure the loudness of a millisecond of audio
-	firstPass    = 0.7   // extra cost of a first pass, as a share of the video's cost
-	sceneSearch  = 0.6   // likewise, of finding a CRF for each scene
-	packetsCost  = 25e-6 // CPU seconds to join a packet and inspect it twice
+	StartCost    = 0.06   // CPU seconds for ffmpeg to start and exit
+	DecodeCost   = 2e-9   // CPU seconds to decode a pixel
+	copyCost     = 2e-9   // CPU seconds to copy a byte
+	loudnessCost = 10e-6  // CPU seconds to measure the loudness of a millisecond of audio
+	firstPass    = 0.7    // extra cost of a first pass, as a share of the video's cost
+	sceneSearch  = 0.6    // likewise, of finding a CRF for each scene
+	packetCost   = 4.5e-6 // CPU seconds to copy a packet and to read its header again
+	listingCost  = 10e-6  // CPU seconds for ffprobe to list a packet
+	walkCost     = 1e-6   // CPU seconds to find a packet between the frames of a film
 )
 
 // Cost returns the expected CPU seconds for converting a file, or 0 if it cannot be converted. rate
@@ -154,4 +157,43 @@ var rates = map[string]float64{
 	"mpeg4":      30,
 	"ffv1":       40,
 	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "alac": 4e3, "ac3": 5e3, "eac3": 5e3, "pcm_s16le": 1e3,
+}
+
+// packetRate returns the packets per second of an audio track.
+func packetRate(sound media.Stream) float64 {
+	const usual, trueHD = 50, 1200
+	if spec.IsTrueHD(sound) {
+		return trueHD
+	}
+	return usual
+}
+
+// packetsOf returns about how many packets some audio tracks have in the requested range.
+func (p Plan) packetsOf(sounds []media.Stream) (sum float64) {
+	for _, sound := range sounds {
+		sum += packetRate(sound) * p.Trimmed(p.Input.Duration)
+	}
+	return sum
+}
+
+// outputPackets is like [Plan.packetsOf] for the audio of the output.
+func (p Plan) outputPackets() (sum float64) {
+	for _, sound := range p.Tracks.Sounds() {
+		if !p.Tracks.Copies(sound) {
+			sound = media.Stream{}
+		}
+		sum += p.packetsOf([]media.Stream{sound})
+	}
+	return sum
+}
+
+// ExtractCost returns the expected CPU seconds of making the extract; see [Plan.ReadsExtract].
+func (p Plan) ExtractCost() float64 {
+	sounds := slices.DeleteFunc(slices.Clone(p.Input.Streams), func(s media.Stream) bool { return s.Type != "audio" })
+	return StartCost + walkCost*p.packetsOf(sounds) + copyCost*float64(p.Size().Extract())
+}
+
+// writingCost returns the expected CPU seconds for FFmpeg to write the audio of the output from an extract or from pieces, without encoding.
+func (p Plan) writingCost() float64 {
+	return StartCost + packetCost*p.outputPackets() + copyCost*float64(p.Size().GuessAudio())
 }

@@ -41,23 +41,18 @@ func (s Size) Guess() int64 {
 }
 
 // GuessAudio is like [Size.Guess] for the audio tracks.
-func (s Size) GuessAudio() int64 {
-	p := s.plan
-	rate := 0.0
-	for _, sound := range p.Tracks.Sounds() {
-		rate += p.Audio.For(sound).guessRate(sound, p.Tracks.Copies(sound))
+func (s Size) GuessAudio() (bytes int64) {
+	for _, sound := range s.plan.Tracks.Sounds() {
+		bytes += s.guessTrack(sound)
 	}
-	return int64(rate * p.Duration() / 8)
+	return bytes
 }
 
-func (a Audio) guessRate(sound media.Stream, copied bool) float64 {
+// guessRate returns the likely bits per second of an encoded track.
+func (a Audio) guessRate(sound media.Stream) float64 {
 	channels := float64(a.ChannelsOf(sound))
 	raw := 16 * float64(a.SampleRateOf(sound)) * channels
 	switch {
-	case copied && isLossless(sound):
-		return cmp.Or(float64(sound.BitRate), usualLosslessShare*raw)
-	case copied:
-		return cmp.Or(float64(sound.BitRate), usualAudioRate*channels)
 	case spec.IsPCM(a.Codec.ID):
 		return raw
 	case a.Codec.MaxBitrate == 0:

@@ -14,7 +14,10 @@ const sizeMargin = 0.01
 
 // A Size predicts the bytes of an output, and corrects the bitrate of one that has missed its requested size.
 // Its methods are pure.
-type Size struct{ plan Plan }
+type Size struct {
+	plan  Plan
+	known map[int]int64 // see [Size.Knowing]
+}
 
 // Size returns what is known about the size of the output.
 func (p Plan) Size() Size { return Size{plan: p} }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
@@ -16,44 +15,6 @@ import (
 func (p Plan) ReadsExtract() bool {
 	return (p.Input.Container == media.Matroska || p.Input.Container == media.WebM) && p.Format.Kind == media.Video &&
 		!p.IsTrimmed() && !p.Input.IsSpliced() && !slices.ContainsFunc(p.Tracks.Subtitles(), Track.IsCaptions)
-}
-
-// Extract returns a generous estimate of the size of the extract; see [Plan.ReadsExtract].
-// That of a damaged or unusual file may be as large as the file.
-func (s Size) Extract() int64 {
-	p := s.plan
-	const (
-		head        = media.VideoProbeBytes + 32<<20 // what FFmpeg probes, chapters and tags
-		attachment  = 32 << 20
-		videoRate   = 100_000 // bits per second of the headers of frames
-		bitmapsRate = 200_000
-	)
-	bytes := float64(head)
-	for _, track := range p.Input.Streams {
-		switch {
-		case track.Cover || track.Type == "attachment":
-			bytes += attachment
-		case track.Type == "video":
-			bytes += videoRate / 8 * p.Input.Duration
-		case track.Type == "audio":
-			bytes += highestBitrate(track) / 8 * p.Input.Duration
-		default:
-			bytes += bitmapsRate / 8 * p.Input.Duration
-		}
-	}
-	return int64(min(bytes, 1.01*float64(p.Input.Size)+1<<20))
-}
-
-// highestBitrate returns the bits per second that an audio track is unlikely to exceed, with its headers.
-func highestBitrate(sound media.Stream) float64 {
-	channels := float64(cmp.Or(sound.Channels, 8))
-	switch {
-	case sound.BitRate > 0 && !strings.HasPrefix(sound.Profile, "DTS-HD"): // which may report only its core
-		return 1.25*float64(sound.BitRate) + 50_000
-	case slices.Contains([]string{"aac", "ac3", "eac3", "mp2", "mp3", "opus", "vorbis"}, sound.Codec):
-		return 320_000 * channels
-	}
-	return 32 * channels * float64(cmp.Or(sound.SampleRate, 48_000))
 }
 
 // A SoundPiece is a part of an audio track that one task encodes.
@@ -77,7 +38,7 @@ const (
 )
 
 // SoundPieces divides the encoded audio into pieces, in the order of tracks and time. It returns nil if one task should encode
-// all of it, because that is not what the mesh waits for. following is the result of [Splitter.SoundFollowsUpload].
+// all of it, because that is not what the mesh waits for, and soon repeated. following is the result of [Splitter.SoundFollowsUpload].
 func (s Splitter) SoundPieces(following bool) []SoundPiece {
 	p := s.plan
 	sounds := p.Audio.PiecedSounds(p.Tracks)
@@ -93,7 +54,7 @@ func (s Splitter) SoundPieces(following bool) []SoundPiece {
 	if len(s.slots) > 1 { // segments start during the upload, and audio after it
 		spare /= 2
 	}
-	if serial < minSoundsCost || (serial <= spare && !following) {
+	if serial < minSoundsCost || (serial <= spare && !following && serial < minSplitCostAlone) {
 		return nil
 	}
 	most := min(maxSoundPieces, all)
@@ -106,6 +67,9 @@ func (s Splitter) SoundPieces(following bool) []SoundPiece {
 		w, n := soundWorkOf(p, sound), 1
 		for n < most && w.pieceCost(n) > meshTime/soundShare && w.gainsByAnother(n) {
 			n++
+		}
+		if !following {
+			n = max(n, w.resumablePieces(min(maxTrackPieces, maxSoundPieces/len(sounds))))
 		}
 		pieces = append(pieces, w.pieces(sound.Index, n)...)
 	}
@@ -144,9 +108,8 @@ func (a Audio) PiecedSounds(t Tracks) (sounds []media.Stream) {
 
 // RestCostWithPieces returns the expected CPU seconds of [encode.Encoder.Audio] if it joins pieces.
 func (s Splitter) RestCostWithPieces() float64 {
-	const perTrack = 0.001 // CPU seconds to copy and check a second of audio
 	p := s.plan
-	cost := StartCost + perTrack*p.Input.Duration*float64(len(p.Tracks.Sounds()))
+	cost := p.writingCost()
 	for _, sound := range p.Tracks.EncodedSounds() {
 		if !slices.Contains(p.Audio.PiecedSounds(p.Tracks), sound) {
 			cost += encodeCost(p, sound)
@@ -194,6 +157,16 @@ func (w soundWork) pieceCost(n int) float64 {
 // gainsByAnother reports whether one piece more than n is worth its start.
 func (w soundWork) gainsByAnother(n int) bool {
 	return w.pieceCost(n+1) >= minSoundCost && w.pieceCost(n+1) < (1-leastGain)*w.pieceCost(n)
+}
+
+// resumablePieces returns the number of pieces with which an interruption loses little, and which add little work.
+func (w soundWork) resumablePieces(most int) int {
+	const longest, mostWork = 2 * maxSegmentCost, 1.15
+	n := 1
+	for n < most && w.pieceCost(n) > longest && float64(n+1)*w.pieceCost(n+1) <= mostWork*w.pieceCost(1) {
+		n++
+	}
+	return n
 }
 
 func (w soundWork) pieces(track, n int) []SoundPiece {

@@ -30,7 +30,8 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 		machines, slots int
 		want            int
 	}{
-		{"one machine", film, "mp4", spec.Options{}, 1, 16, 0},
+		{"one machine", remux(1500, "ac3", "ac3", "ac3"), "mp4", spec.Options{}, 1, 16, 0},
+		{"one machine, which would lose much in an interruption", film, "mp4", spec.Options{}, 1, 16, 9},
 		{"3 machines", film, "mp4", spec.Options{}, 3, 16, 12},
 		{"8 machines", film, "mp4", spec.Options{}, 8, 16, 24},
 		{"32 machines", film, "mkv", spec.Options{}, 32, 16, 24},
@@ -70,8 +71,8 @@ func TestSoundPiecesAreMadeOnlyIfTheMeshWouldWait(t *testing.T) {
 func TestExtractIsReadUnlessTheVideoIsNeeded(t *testing.T) {
 	film, captioned := remux(7200, "ac3", "ac3", "ac3"), remux(7200, "ac3")
 	captioned.Streams[0].ClosedCaptions = true
-	p := New(spectest.To("mp4", spec.Options{}), film)
-	if got, audio := p.Size().Extract(), int64(3*640_000/8*7200); !p.ReadsExtract() || got < audio || got > film.Size/4 {
+	p, track := New(spectest.To("mp4", spec.Options{}), film), int64(640_000/8*7200)
+	if got, audio := p.Size().Knowing(map[int]int64{1: track, 2: track, 3: track}).Extract(), 3*track; !p.ReadsExtract() || got < audio || got > film.Size/4 {
 		t.Errorf("got %t and %d bytes, want an extract with room for %d", p.ReadsExtract(), got, audio)
 	}
 	if New(spectest.To("webm", spec.Options{}), captioned).ReadsExtract() || New(spectest.To("mp4", spec.Options{To: 60}), film).ReadsExtract() {

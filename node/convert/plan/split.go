@@ -79,8 +79,10 @@ func (s Splitter) Split(x media.Index) (Cuts, error) {
 	if cuts.Whole != "" {
 		return cuts, nil
 	}
-	cuts.RestCost = s.cost.rest
-	cuts.JoinCost = StartCost + packetsCost*s.packets()
+	cuts.RestCost, cuts.JoinCost = s.cost.rest, s.joinCost()
+	if p.ReadsExtract() {
+		cuts.RestCost = p.writingCost() + restCost(p)
+	}
 	cuts.Segments = s.segments()
 	if !p.Video.PerScene && slices.ContainsFunc(cuts.Segments, func(part media.Segment) bool { return part.Cost > maxSegmentShare*s.cost.film }) {
 		cuts = Cuts{Cost: cuts.Cost}
@@ -92,11 +94,18 @@ func (s Splitter) Split(x media.Index) (Cuts, error) {
 	return cuts, nil
 }
 
-// packets estimates the number of packets in the output.
-func (s Splitter) packets() float64 {
-	const second = 50 // packets per second of typical audio
+// joinCost returns the expected CPU seconds of joining the parts and checking the result.
+func (s Splitter) joinCost() float64 {
+	p := s.plan
 	from, to := s.frames()
-	return float64(to-from) + second*s.plan.Trimmed(s.plan.Input.Duration)*float64(len(s.plan.Tracks.Sounds()))
+	frames, listed := float64(to-from), 0.0
+	if p.Format.Container != media.MOV { // whose index has the times
+		listed = frames
+	}
+	if listed > 0 && !p.Tracks.CopiesTrueHD() {
+		listed += 2 * p.outputPackets() // of the result, and of the audio task
+	}
+	return p.writingCost() + packetCost*frames + listingCost*listed
 }
 
 // frames returns the range of frames that is converted.

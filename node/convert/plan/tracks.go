@@ -148,3 +148,8 @@ func (t Tracks) AsEncoded(kinds ...string) Tracks {
 	}
 	return t
 }
+
+// CopiesTrueHD reports whether a track has so many packets that they decide how long copying and checking take.
+func (t Tracks) CopiesTrueHD() bool {
+	return slices.ContainsFunc(t.Sounds(), func(s media.Stream) bool { return spec.IsTrueHD(s) && t.Copies(s) })
+}

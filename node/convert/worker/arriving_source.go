@@ -72,6 +72,13 @@ func (s arrivingSource) extract(ctx context.Context, use func(io.Reader) error) 
 	return use(r)
 }
 
+func (s arrivingSource) holdExtract(ctx context.Context) error {
+	return s.extract(ctx, func(r io.Reader) error {
+		_, err := io.Copy(io.Discard, r)
+		return err
+	})
+}
+
 func (s arrivingSource) pieceTask(ctx context.Context) (p encode.Task, err error) {
 	if s.receiver != s.w.cfg.Node { // it would fetch the whole film
 		return p, errAwaitsUpload

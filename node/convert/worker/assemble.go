@@ -40,9 +40,7 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
 	})
-	for _, part := range join.Parts { // storing the result needs their space
-		os.Remove(part)
-	}
+	os.RemoveAll(t.partsDir()) // storing the result may need their space
 	if err == nil {
 		err = w.checkSize(t, report.Bytes)
 	}
@@ -90,24 +88,35 @@ func (t *taskRun) partsLost(err error) bool {
 	return errors.Is(err, blobs.ErrNotFound) && failures >= partTries || isUnreachable(err) && failures >= state.MaxAttempts-1
 }
 
-// fetchParts writes the outputs that the assembly joins to local files.
+// fetchParts makes local files of the outputs that the assembly joins.
 func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (encode.Join, error) {
-	var join encode.Join
+	join := encode.Join{Chunks: map[string]ffmpeg.OwnFile{}}
 	parts := w.finished(t, state.Segment, state.Audio)
-	paths, err := w.fetchOutputs(ctx, t, parts)
+	files, err := w.fetchOutputs(ctx, t, parts)
+	if err != nil {
+		return join, err
+	}
 	for i, k := range parts {
 		for _, spot := range k.Damage {
 			join.Damage = append(join.Damage, damage.Spot(spot))
 		}
+		path := files[i][0]
+		join.Chunks[path] = files[i]
 		if k.Kind == state.Segment {
 			join.Segments = append(join.Segments, media.Segment{From: k.From, To: k.To})
-			join.Parts = append(join.Parts, paths[i])
+			join.Parts = append(join.Parts, path)
 		} else {
-			join.Rest = paths[i]
+			join.Rest = path
 		}
 	}
-	return join, err
+	return join, nil
 }
+
+// partsDir returns the folder for the outputs of other tasks. FFmpeg may only read it, because it has links to chunks.
+func (t *taskRun) partsDir() string { return filepath.Join(t.dir, "parts") }
+
+// linkedChunks says for the outputs of each kind of task up to how many chunks are linked instead of copied.
+var linkedChunks = map[state.TaskKind]int{state.Segment: ffmpeg.MaxFiles, state.Audio: ffmpeg.MaxOwnFiles}
 
 // passOnDamage returns the damage that a part has found, for the assembly. If the state cannot store that yet, it becomes notes.
 func (w *Worker) passOnDamage(t *taskRun, report *encode.Report) (spots []state.DamagedSpot) {
@@ -134,11 +143,22 @@ func (w *Worker) finished(t *taskRun, kinds ...state.TaskKind) (all []*state.Tas
 	return all
 }
 
-// fetchOutputs writes the outputs of tasks to local files. If the error is a [*partsError], their paths are "".
-func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Task) ([]string, error) {
+func outputBytes(tasks []*state.Task) (sum int64) {
+	for _, k := range tasks {
+		sum += k.Output.Blob.Size
+	}
+	return sum
+}
+
+// fetchOutputs makes local files of the outputs of tasks. If the error is a [*partsError], those that it lists are nil.
+func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Task) ([]ffmpeg.OwnFile, error) {
+	if err := os.MkdirAll(t.partsDir(), 0o700); err != nil {
+		return nil, err
+	}
+	ffmpeg.BeginPhase(ctx, ffmpeg.Reading, outputBytes(tasks))
 	patience, cancel := context.WithCancel(ctx) // after one failure, each other part is tried only once
 	defer cancel()
-	paths, places := make([]string, len(tasks)), make(chan struct{}, parallelFetches)
+	files, places := make([]ffmpeg.OwnFile, len(tasks)), make(chan struct{}, parallelFetches)
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards the field below
 	var failed partsError
@@ -146,10 +166,13 @@ func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Ta
 		wg.Go(func() {
 			places <- struct{}{}
 			defer func() { <-places }()
-			path := filepath.Join(t.dir, fmt.Sprintf("part-%d", k.Seq))
-			err := w.fetch(patience, t.attempt, func() error { return input.Stored(w.cfg.Blobs, k.Output.Blob).Place(ctx, path) })
+			path, from := filepath.Join(t.partsDir(), fmt.Sprint(k.Seq)), input.Stored(w.cfg.Blobs, k.Output.Blob)
+			err := w.fetch(patience, t.attempt, func() (err error) {
+				files[i], err = from.PlaceChunks(ctx, path, linkedChunks[k.Kind])
+				return err
+			})
 			if err == nil {
-				paths[i] = path
+				ffmpeg.AddActivity(ctx, int(k.Output.Blob.Size))
 				return
 			}
 			mu.Lock()
@@ -160,7 +183,7 @@ func (w *Worker) fetchOutputs(ctx context.Context, t *taskRun, tasks []*state.Ta
 	}
 	wg.Wait()
 	if failed.error != nil {
-		return paths, &failed
+		return files, &failed
 	}
-	return paths, nil
+	return files, nil
 }

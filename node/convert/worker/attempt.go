@@ -40,13 +40,15 @@ type taskRun struct {
 	output  output
 	prover  *prover
 
+	space    *reservation // for the output
 	freeSlot func()       // see [Loan].Done
 	shared   *sharedInput // nil until the task needs it
 	spans    []media.Span // of the input that the encoder gets; nil: all
 	texts    []string     // see [Worker.loadTexts]
 	burnText []byte       // see [Worker.loadBurnText]
 
-	needsFonts bool // see [taskRun.othersMayHaveFonts]
+	consumed   []blobs.Ref // outputs of other tasks that are not needed after this one
+	needsFonts bool        // see [taskRun.othersMayHaveFonts]
 }
 
 // A taskOutput is the output of an attempt.
@@ -197,18 +199,18 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err := cmp.Or(t.checkOlderNodes(), t.prover.foresee()); err != nil {
 		return taskOutput{}, err
 	}
-	release, err := w.cfg.Blobs.Reserve(t.output.scratchBytes(w.spaceNeeded(t)))
+	t.space, err = reserve(w.cfg.Blobs, t.output.scratchBytes(w.spaceNeeded(t)))
 	if err != nil {
 		return taskOutput{}, fmt.Errorf("reserve space for the output: %w", err)
 	}
-	defer release()
+	defer t.space.release()
 	if err := t.source.begin(ctx); err != nil {
 		return taskOutput{}, err
 	}
 	outDir, remove := t.output.folder()
 	defer remove()
 	t.outDir = outDir
-	w.updateStatus(t.attempt, func(r *running) { r.dir, r.outDir = t.dir, t.outDir })
+	w.updateStatus(t.attempt, func(r *running) { r.dir, r.partsDir, r.outDir = t.dir, t.partsDir(), t.outDir })
 	if err := w.loadTexts(ctx, t); err != nil {
 		return taskOutput{}, err
 	}
@@ -236,7 +238,7 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 
 // run waits for a free slot and calls convert, tracking its progress and CPU time.
 func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
-	w.updateStatus(t.attempt, func(r *running) { r.waiting, r.hasInput = true, true })
+	w.updateStatus(t.attempt, func(r *running) { r.waiting, r.hasInput, r.phase = true, true, phase{} })
 	leave, err := t.source.acquire(ctx, t.encoder.slots())
 	if err != nil {
 		return encode.Report{}, err
@@ -246,7 +248,11 @@ func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func
 	t.began = time.Now()
 	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
 	report, err := convert(func(p ffmpeg.Progress) {
-		w.updateStatus(t.attempt, func(r *running) { r.progress, r.outlook = p, r.outlook.withProgress(t, p) })
+		t.space.shrink(p.Bytes)
+		w.updateStatus(t.attempt, func(r *running) {
+			r.phase = r.phase.withEncoder(r.progress.Fraction, p.Fraction, time.Now())
+			r.progress, r.outlook = p, r.outlook.withProgress(t, p)
+		})
 	})
 	w.budgets.spend(&t.task, report.CPU, time.Now())
 	return report, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	"malla/blobs"
 	"malla/cluster/state"
@@ -27,6 +28,9 @@ func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
 	})
 	if err != nil {
 		return taskOutput{}, err
+	}
+	for _, k := range w.finished(t, state.Extract, state.AudioPiece) {
+		t.consumed = append(t.consumed, k.Output.Blob.Ref)
 	}
 	return w.storePart(ctx, t, p.Output, report, 0)
 }
@@ -57,23 +61,29 @@ func pieceOf(k *state.Task) plan.SoundPiece {
 // encoded again.
 func (w *Worker) fetchPieces(ctx context.Context, t *taskRun) (all []encode.SoundFile, err error) {
 	pieces := w.finished(t, state.AudioPiece)
-	paths, err := w.fetchOutputs(ctx, t, pieces)
+	files, err := w.fetchOutputs(ctx, t, pieces)
 	if err != nil && !errors.Is(err, blobs.ErrNotFound) && !isUnreachable(err) {
 		return nil, err
 	}
 	for i, k := range pieces {
-		if paths[i] != "" {
-			all = append(all, encode.SoundFile{SoundPiece: pieceOf(k), Path: paths[i]})
+		if files[i] != nil {
+			all = append(all, encode.SoundFile{SoundPiece: pieceOf(k), Path: files[i][0]})
 		}
 	}
 	return all, nil
 }
 
-// extract stores all of the input but the video, while it reads that.
+// extract stores all of the input but the video, while it reads that. If no other node needs it, it stays here as a file.
 func (w *Worker) extract(ctx context.Context, t *taskRun) (made taskOutput, err error) {
-	err = t.source.extract(ctx, func(r io.Reader) error {
+	store := func(r io.Reader) error {
 		made.content.Blob, err = t.output.write(ctx, r)
 		return err
-	})
+	}
+	mayHold := w.cfg.Local == nil && w.cfg.State.View().Level() >= state.PreserveLevel
+	if !mayHold || t.plan.StoresExtract() {
+		err = t.source.extract(ctx, store)
+	} else if err = t.source.holdExtract(ctx); err == nil {
+		err = store(strings.NewReader("")) // see [state.Task.HoldsExtract]
+	}
 	return made, err
 }

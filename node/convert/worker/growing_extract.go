@@ -35,7 +35,7 @@ func startExtract(ctx context.Context, from input.Source, path string, disk inpu
 	go func() {
 		defer close(x.done)
 		defer src.Close()
-		err := errors.Join(extractTo(growth{f, x, disk.Reserve}, src, from.Size()), f.Close())
+		err := errors.Join(extractTo(reservingWriter{growth{f, x}, disk}, src, from.Size()), f.Close())
 		if err == nil {
 			err = io.EOF
 		} else if errors.Is(err, io.EOF) {
@@ -46,20 +46,13 @@ func startExtract(ctx context.Context, from input.Source, path string, disk inpu
 	return x, nil
 }
 
-// A growth writes to the file of an extract. It reserves only what it writes: a generous estimate would take
-// gigabytes from the upload.
+// A growth writes to the file of an extract.
 type growth struct {
-	file    *os.File
-	of      *growingExtract
-	reserve func(n int64) (release func(), err error)
+	file *os.File
+	of   *growingExtract
 }
 
 func (g growth) Write(p []byte) (int, error) {
-	release, err := g.reserve(int64(len(p)))
-	if err != nil {
-		return 0, err
-	}
-	defer release()
 	n, err := g.file.Write(p)
 	g.of.grow(n, nil)
 	return n, err

@@ -28,7 +28,7 @@ func TestGrowingExtractEndsOnlyWhenItsWriterSaysSo(t *testing.T) {
 			defer r.Close()
 			go func() {
 				for _, part := range []string{"one ", "two"} {
-					io.WriteString(growth{file, x, new(mesh).Reserve}, part)
+					io.WriteString(growth{file, x}, part)
 					synctest.Wait()
 				}
 				x.grow(0, end)
@@ -47,13 +47,13 @@ func TestGrowingExtractReservesOnlyWhatItWrites(t *testing.T) {
 	}
 	defer file.Close()
 	x, free := &growingExtract{grown: make(chan struct{})}, int64(5)
-	g := growth{file, x, func(n int64) (func(), error) {
+	g := reservingWriter{growth{file, x}, diskFunc(func(n int64) (func(), error) {
 		if n > free {
 			return nil, blobs.ErrFull
 		}
 		free -= n
 		return func() { free += n }, nil
-	}}
+	})}
 	if _, err := io.WriteString(g, "fits"); err != nil || free != 5 {
 		t.Errorf("got %v and %d free bytes, want a write that keeps no reservation", err, free)
 	}

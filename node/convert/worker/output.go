@@ -40,13 +40,13 @@ func (w *Worker) outputOf(t *taskRun) output {
 	if w.cfg.Local != nil {
 		return localOutput{w, t}
 	}
-	return storedOutput{w, t.id}
+	return storedOutput{w, t}
 }
 
-// A storedOutput is stored on enough nodes, under an upload id.
+// A storedOutput is stored on enough nodes, under the id of its attempt.
 type storedOutput struct {
-	w  *Worker
-	id string
+	w *Worker
+	t *taskRun
 }
 
 // errStoreOutput marks the errors of storing an output.
@@ -59,12 +59,13 @@ func (storedOutput) explain(*state.FailTask, error)  {}
 func (storedOutput) watch(context.Context, string) func() error { return func() error { return nil } }
 
 func (o storedOutput) keep(ctx context.Context, path string) (blobs.Blob, error) {
-	f, err := os.Open(path)
+	o.t.space.release() // each chunk reserves its own
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
 	}
 	defer f.Close()
-	blob, err := o.write(ctx, activeReader{ctx, f})
+	blob, err := o.w.store(ctx, o.t, f)
 	if err != nil {
 		return blobs.Blob{}, fmt.Errorf("%w: %w", errStoreOutput, err)
 	}
@@ -72,32 +73,20 @@ func (o storedOutput) keep(ctx context.Context, path string) (blobs.Blob, error)
 }
 
 func (o storedOutput) write(ctx context.Context, r io.Reader) (blobs.Blob, error) {
-	return o.w.cfg.Intake.Write(ctx, o.id, r, blobs.MaxBlobSize)
+	return o.w.cfg.Intake.Write(ctx, o.t.id, r, blobs.MaxBlobSize)
 }
 
 func (o storedOutput) release(ctx context.Context) {
-	if err := o.w.cfg.Intake.Forget(o.id); err != nil {
+	if err := o.w.cfg.Intake.Forget(o.t.id); err != nil {
 		o.w.log.WarnContext(ctx, "cannot release the upload of a task's output", "err", err)
 	}
 }
 
 // discard works even if ctx has ended.
 func (o storedOutput) discard(ctx context.Context) {
-	if err := o.w.cfg.Intake.Discard(context.WithoutCancel(ctx), o.id); err != nil {
+	if err := o.w.cfg.Intake.Discard(context.WithoutCancel(ctx), o.t.id); err != nil {
 		o.w.log.WarnContext(ctx, "cannot discard a task's output; garbage collection will delete it", "err", err)
 	}
-}
-
-// The bytes of an activeReader count for [ffmpeg.WithActivity].
-type activeReader struct {
-	ctx  context.Context
-	from io.Reader
-}
-
-func (r activeReader) Read(p []byte) (int, error) {
-	n, err := r.from.Read(p)
-	ffmpeg.AddActivity(r.ctx, n)
-	return n, err
 }
 
 // A localOutput becomes one of the [LocalFiles].
@@ -106,8 +95,14 @@ type localOutput struct {
 	t *taskRun
 }
 
-func (localOutput) release(context.Context) {}
 func (localOutput) discard(context.Context) {} // it is removed with its source
+
+// release removes what only the audio task needed, once that is finished.
+func (o localOutput) release(context.Context) {
+	for _, ref := range o.t.consumed {
+		o.w.cfg.Local.Drop(ref)
+	}
+}
 
 func (o localOutput) scratchBytes(needed int64) int64 {
 	if o.t.task.Kind.Completes() { // the planner has checked the destination
@@ -140,7 +135,7 @@ func (o localOutput) keep(_ context.Context, path string) (blobs.Blob, error) {
 
 func (o localOutput) write(ctx context.Context, r io.Reader) (blobs.Blob, error) {
 	path := filepath.Join(o.t.dir, "extract")
-	if err := o.w.writeFile(path, r, o.t.plan.Size().Extract()); err != nil {
+	if err := o.w.writeFile(path, r); err != nil {
 		return blobs.Blob{}, err
 	}
 	return o.keep(ctx, path)

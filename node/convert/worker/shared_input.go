@@ -29,6 +29,7 @@ type sharedInput struct {
 	keep  bool // segments read it, so it stays until the last one is finished
 
 	growing atomic.Pointer[growingExtract] // see [arrivingSource.follow]
+	held    atomic.Bool                    // see [source.holdExtract]
 
 	turn           chan struct{} // holds a value while a task uses the fields below
 	whole          *input.File
@@ -159,7 +160,8 @@ func encodesPart(k *state.Task) bool {
 // serves reports whether the files are worth keeping for a task. The lock of [sharedInputs] must be held.
 func (in *sharedInput) serves(k *state.Task) bool {
 	readsWhole := in.keep && encodesPart(k)
-	readsExtract := k.Kind == state.AudioPiece || (k.Kind == state.Audio && in.growing.Load().complete())
+	hasOwnExtract := in.held.Load() || in.growing.Load().complete()
+	readsExtract := k.Kind == state.AudioPiece || (k.Kind == state.Audio && hasOwnExtract)
 	return readsWhole || readsExtract
 }
 

@@ -40,6 +40,8 @@ type source interface {
 
 	// extract calls use with all of the input but the video, maybe more than once.
 	extract(ctx context.Context, use func(io.Reader) error) error
+	// holdExtract leaves those bytes on this node, for the audio task.
+	holdExtract(ctx context.Context) error
 	// nonVideo returns files with at least those bytes.
 	nonVideo(ctx context.Context) ([]string, error)
 	// pieceTask returns the task of an audio piece, with its input.
@@ -110,6 +112,7 @@ func (s *completeSource) whole(ctx context.Context) (paths []string, err error) 
 			paths = shared.whole.Paths
 			return nil
 		}
+		ffmpeg.BeginPhase(ctx, ffmpeg.Reading, s.from.Size())
 		f, err := s.w.fetchFile(ctx, s.t, s.from, shared.path("in", s.t), allFiles())
 		if err != nil {
 			return err
@@ -137,12 +140,13 @@ func (s *completeSource) refine(_ context.Context, _ *input.File, x media.Index,
 }
 
 func (s *completeSource) extract(ctx context.Context, use func(io.Reader) error) error {
-	from := func(in io.ReaderAt) error {
+	from := func(in *input.Reader) error {
+		ffmpeg.BeginPhase(ctx, ffmpeg.Reading, s.from.Size())
 		r, pipe := io.Pipe()
 		written := make(chan struct{})
 		go func() {
 			defer close(written)
-			pipe.CloseWithError(extractTo(pipe, in, s.t.info.Size))
+			pipe.CloseWithError(extractTo(pipe, in.Skipper(), s.t.info.Size))
 		}()
 		err := use(r)
 		r.Close()
@@ -157,6 +161,14 @@ func (s *completeSource) extract(ctx context.Context, use func(io.Reader) error)
 		defer in.Close()
 		return from(in)
 	})
+}
+
+func (s *completeSource) holdExtract(ctx context.Context) error {
+	_, err := s.nonVideo(ctx)
+	if err == nil && s.t.shared != nil {
+		s.t.shared.held.Store(true)
+	}
+	return err
 }
 
 func extractTo(to io.Writer, in io.ReaderAt, size int64) error {
@@ -192,6 +204,10 @@ func (s *completeSource) nonVideo(ctx context.Context) (paths []string, err erro
 func (s *completeSource) fillExtract(ctx context.Context, shared *sharedInput) ([]string, error) {
 	path := shared.path("extract", s.t)
 	for _, k := range s.w.finished(s.t, state.Extract) {
+		if k.HoldsExtract() { // on another node, or before a restart
+			continue
+		}
+		ffmpeg.BeginPhase(ctx, ffmpeg.Reading, k.Output.Blob.Size)
 		f, err := s.w.fetchFile(ctx, s.t, input.Stored(s.w.cfg.Blobs, k.Output.Blob), path, allFiles())
 		if err == nil {
 			shared.fetchedExtract = f
@@ -202,25 +218,20 @@ func (s *completeSource) fillExtract(ctx context.Context, shared *sharedInput) (
 		}
 	}
 
-	err := s.extract(ctx, func(r io.Reader) error { return s.w.writeFile(path, r, s.t.plan.Size().Extract()) })
+	err := s.extract(ctx, func(r io.Reader) error { return s.w.writeFile(path, r) })
 	if err != nil {
 		return nil, err
 	}
 	return []string{path}, nil
 }
 
-// writeFile writes about that many bytes to a file.
-func (w *Worker) writeFile(path string, r io.Reader, bytes int64) error {
-	release, err := w.cfg.Blobs.Reserve(bytes)
-	if err != nil {
-		return err
-	}
-	defer release()
+// writeFile writes a file of unknown size.
+func (w *Worker) writeFile(path string, r io.Reader) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(f, r)
+	_, err = io.CopyBuffer(reservingWriter{f, w.cfg.Blobs}, r, make([]byte, 256<<10))
 	return errors.Join(err, f.Close())
 }
 

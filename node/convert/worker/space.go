@@ -1,25 +1,25 @@
 package worker
 
-import "malla/cluster/state"
+import (
+	"cmp"
+
+	"malla/cluster/state"
+)
 
 // spaceNeeded estimates the bytes that an attempt writes to its scratch folder. Inputs are reserved when they are
 // fetched, and so are stored outputs.
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
-	output := min(size, 2*t.plan.Size().Guess()) // a guess can be off by half
+	generous := func(guess int64) int64 { return min(size, 2*guess) } // a guess can be off by half
 	switch k := &t.task; {
 	case k.Kind == state.Extract:
 		return 0
 	case k.Kind == state.Assembly:
-		parts := int64(0)
-		for _, part := range w.finished(t, state.Segment, state.Audio) {
-			parts += part.Output.Blob.Size
-		}
-		return parts // they reserve their own space
+		return outputBytes(w.finished(t, state.Segment, state.Audio))
 	case k.Kind == state.AudioPiece, k.Kind == state.Audio:
-		return min(size, 2*t.plan.Size().GuessAudio()) / int64(w.count(t, k.Kind))
+		return min(size, cmp.Or(k.Writes, t.plan.Size().GuessAudio())) / int64(w.count(t, k.Kind))
 	case k.To == 0 && k.Kind != state.Segment:
-		return output
+		return generous(t.plan.Size().Guess())
 	}
 	frames := 1
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
@@ -27,6 +27,7 @@ func (w *Worker) spaceNeeded(t *taskRun) int64 {
 			frames = max(frames, k.To)
 		}
 	}
+	output := generous(t.plan.Size().LikelyParts().Video)
 	if t.info.Container.IsMPEG() { // the encoder copies the packets of the segment
 		output += size
 	}

@@ -66,6 +66,8 @@ type LocalFiles interface {
 	ResultFolder(input blobs.Ref) (dir string, remove func())
 	// Keep takes over an output.
 	Keep(input blobs.Ref, path string) (blobs.Blob, error)
+	// Drop removes one.
+	Drop(output blobs.Ref)
 }
 
 // Converter runs FFmpeg.
@@ -102,7 +104,9 @@ type running struct {
 	hasInput bool
 	progress ffmpeg.Progress
 	outlook  Outlook
+	phase    phase
 	dir      string       // scratch folder; "" until it is created
+	partsDir string       // see [taskRun.partsDir]
 	outDir   string       // of its output; "" if that is dir
 	shared   string       // folder of its [sharedInput], if it uses one
 	moved    atomic.Int64 // bytes read, written and stored so far
@@ -121,6 +125,8 @@ type Worker struct {
 	// These are nil unless the worker runs the tasks of a helper.
 	helper *Helper
 	host   *Worker // of this node's own tasks
+
+	storeRate atomic.Int64 // see [Worker.StoreRate]
 
 	mu      sync.Mutex           // guards the field below
 	running map[attempt]*running // attempts in progress
@@ -192,6 +198,7 @@ func (w *Worker) start(ctx context.Context, a attempt, ended chan<- attempt) {
 	run, stop := context.WithCancel(ctx)
 	w.running[a] = &running{stop: stop}
 	run = ffmpeg.WithActivity(run, &w.running[a].moved)
+	run = ffmpeg.WithPhases(run, func(p ffmpeg.Phase, bytes int64) { w.beginPhase(a, p, bytes) })
 	w.loops.Go(func() {
 		defer stop()
 		w.attempt(ctx, run, a)
@@ -225,6 +232,7 @@ type Progress struct {
 
 	Outlook
 	Fetching bool // it does not have its input yet
+	PhaseProgress
 }
 
 // Progress returns the progress of the tasks running on this node.
@@ -233,12 +241,16 @@ func (w *Worker) Progress() map[state.TaskID]Progress {
 	defer w.mu.Unlock()
 	all := make(map[state.TaskID]Progress, len(w.running))
 	for a, r := range w.running {
-		size, written := filesIn(r.dir, r.outDir, r.shared)
+		size, written := filesIn(r.dir, r.partsDir, r.outDir, r.shared)
 		if !written.Equal(r.written) && size == r.size { // holes were filled, or bytes moved within a file
 			r.moved.Add(1)
 		}
 		r.size, r.written = size, written
-		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, size + r.moved.Load(), r.outlook, !r.hasInput}
+		moved := r.moved.Load()
+		all[a.task] = Progress{
+			Progress: r.progress, Waiting: r.waiting || r.fetching > 0, Moved: size + moved, Outlook: r.outlook, Fetching: !r.hasInput,
+			PhaseProgress: r.phase.progress(moved, r.progress.Fraction, time.Now()),
+		}
 	}
 	return all
 }

@@ -247,6 +247,18 @@ func (f *Files) Keep(source blobs.Ref, path string) (blobs.Blob, error) {
 	return f.serve(ref, kept) // if a power cut undoes the rename, it is made again
 }
 
+// Drop removes a part that is no longer needed.
+func (f *Files) Drop(part blobs.Ref) {
+	f.mu.Lock()
+	path, ok := f.paths[part]
+	delete(f.paths, part)
+	f.mu.Unlock()
+	if ok {
+		f.cfg.Store.Drop(path)
+		os.Remove(path)
+	}
+}
+
 // owner returns the node's only user.
 func (f *Files) owner() state.UserID {
 	for u := range f.cfg.State.View().Users() {

@@ -52,26 +52,48 @@ func canRewrite(path string) bool {
 	return errors.Join(unwritten, unread, file.Close()) == nil
 }
 
-// CheckSpace returns an error if the disks lack space for a result of at least that many bytes, and for its parts.
-func (f *Files) CheckSpace(source blobs.Ref, result, parts int64) error {
+// Space is what a conversion takes on the disks, in bytes.
+type Space struct {
+	Result int64 // at the destination
+	Cache  int64
+	Both   int64 // if they are on one disk
+}
+
+// CheckSpace returns an error if the disks lack that much space.
+func (f *Files) CheckSpace(source blobs.Ref, least Space) error {
 	r, _ := f.record(source)
-	to := filepath.Dir(string(r.Destination))
-	if free, known := freeSpace(to); known && free < result {
+	dir := filepath.Dir(string(r.Destination))
+	to, cache, size := diskOf(dir), diskOf(f.cfg.Dir), func(n int64) string { return humanize.Bytes(uint64(n)) }
+	switch {
+	case to.lacks(least.Result):
 		return state.Errorf(state.Full, "the result needs at least %s of free space in %s, which has %s: free some, or choose another destination",
-			humanize.Bytes(uint64(result)), files.ReadableName(to), humanize.Bytes(uint64(free)))
-	}
-	if free, known := freeSpace(f.cfg.Dir); known && free < parts {
+			size(least.Result), files.ReadableName(dir), size(to.free))
+	case to.isSame(cache) && to.lacks(least.Both):
+		return state.Errorf(state.Full, "the result and its parts need at least %s of free space on the disk of %s, which has %s: "+
+			"free some, or set XDG_CACHE_HOME to another disk", size(least.Both), files.ReadableName(dir), size(to.free))
+	case cache.lacks(least.Cache):
 		return state.Errorf(state.Full, "the segments need at least %s of free space in your cache directory, which has %s: free some, or set XDG_CACHE_HOME",
-			humanize.Bytes(uint64(parts)), humanize.Bytes(uint64(free)))
+			size(least.Cache), size(cache.free))
 	}
 	return nil
 }
 
-// freeSpace returns the free bytes for a folder that need not exist yet. Some network drives report no size.
-func freeSpace(dir string) (bytes int64, known bool) {
+// A disk has the bytes of a file system. Some network drives report none.
+type disk struct{ free, total int64 }
+
+// diskOf returns the disk of a folder that need not exist yet.
+func diskOf(dir string) disk {
 	for ; ; dir = filepath.Dir(dir) {
 		if free, total, err := files.Disk(dir); err == nil || dir == filepath.Dir(dir) {
-			return int64(free), err == nil && total > 0
+			return disk{int64(free), int64(total)}
 		}
 	}
+}
+
+func (d disk) lacks(bytes int64) bool { return d.total > 0 && d.free < bytes }
+
+// isSame compares sizes instead of devices, because the volumes of one pool share their free space too.
+func (d disk) isSame(other disk) bool {
+	const meanwhile = 1 << 20 // bytes that others may write
+	return d.total == other.total && max(d.free-other.free, other.free-d.free) < meanwhile
 }

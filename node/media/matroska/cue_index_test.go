@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"malla/node/media"
@@ -25,6 +26,30 @@ func TestRefineTakesExactTimesOrGivesUp(t *testing.T) {
 		if ok != (want != nil) || ok && !slices.Equal(x.Pictures, want) {
 			t.Errorf("a frame at %d ms: got %v, %t, %v, want %v", at[0], x.Pictures, ok, err, want)
 		}
+	}
+}
+
+func TestRefinePassesTheManyBlocksOfTrueHD(t *testing.T) {
+	el := longElement
+	audio := strings.Repeat("\xa3\x85\x82\x00\x00\x80a", 110_000) // a minute and a half
+	cluster := func(at string) string {
+		return el("\x1f\x43\xb6\x75", el("\xe7", at)+el("\xa3", "\x81\x00\x00\x80key")+audio+el("\xa3", "\x81\x00\x28\x00b"))
+	}
+	tracks := el("\x16\x54\xae\x6b", el("\xae", el("\xd7", "\x01")+el("\x83", "\x01")))
+	cues := func(first int) string {
+		point := func(at string, pos int) string {
+			return el("\xbb", el("\xb3", at)+el("\xb7", el("\xf7", "\x01")+el("\xf1", string([]byte{byte(pos >> 16), byte(pos >> 8), byte(pos)}))))
+		}
+		return el("\x1c\x53\xbb\x6b", point("\x00", first)+point("\x50", first+len(cluster("\x00"))))
+	}
+	file := []byte(el("\x1a\x45\xdf\xa3", "") + el("\x18\x53\x80\x67", tracks+cues(len(tracks)+len(cues(0)))+cluster("\x00")+cluster("\x50")))
+
+	rough, ok, err := CueIndex(bytes.NewReader(file), cuedInfo(file))
+	if !ok {
+		t.Fatalf("got no index: %v", err)
+	}
+	if _, ok, err := Refine(bytes.NewReader(file), cuedInfo(file), rough, media.Segment{To: 4}); !ok {
+		t.Errorf("got no times: %v", err)
 	}
 }
 

@@ -98,7 +98,7 @@ func (c *cuedFile) framesFrom(cue cuePoint, n int) (all []demux.Packet) {
 // eachFrame is like [cuedFile.framesFrom], and yields frames until that returns false. It returns false if anything is unusual.
 func (c *cuedFile) eachFrame(cue cuePoint, yield func(demux.Packet) bool) bool {
 	pos, cluster, begun := cue.cluster, int64(-1), false
-	for range demux.MaxElements {
+	for steps := 0; steps < demux.MaxElements; steps++ { // since the last frame: TrueHD alone has 1,200 blocks a second
 		if pos >= c.Size {
 			return true
 		}
@@ -120,7 +120,8 @@ func (c *cuedFile) eachFrame(cue cuePoint, yield func(demux.Packet) bool) bool {
 				return false
 			case !video:
 			case begun || p.PTS == cue.pts && p.Key:
-				if begun = true; !yield(p) {
+				begun, steps = true, 0
+				if !yield(p) {
 					return true
 				}
 			case p.Key && p.PTS > cue.pts:

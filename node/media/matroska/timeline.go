@@ -15,8 +15,9 @@ import (
 // A blockWalk reads the block headers of a Matroska file (RFC 9559, section 10). It steps into the
 // elements that lead to tracks and blocks, so their sizes need not be known.
 type blockWalk struct {
-	file   *binio.Reader
-	frames map[int]float64 // audio frame durations by track
+	file    *binio.Reader
+	frames  map[int]float64    // audio frame durations by track
+	reached media.TimesWatcher // may be nil
 
 	buffer   [2048]byte // holds the few audio blocks between two pictures
 	buffered []byte
@@ -45,15 +46,24 @@ type blockTrack struct {
 // Timeline returns the times of all tracks from their block headers, or nil if the file is damaged. frames
 // holds the audio frame durations by track.
 func Timeline(r *binio.Reader, frames map[int]float64) []media.TrackTimes {
-	walk := &blockWalk{file: r, frames: frames, tick: 0.001}
+	return FollowTimeline(r, frames, nil)
+}
+
+// FollowTimeline is like [Timeline], and calls reached at the start of each cluster, unless it is nil.
+func FollowTimeline(r *binio.Reader, frames map[int]float64, reached media.TimesWatcher) []media.TrackTimes {
+	walk := &blockWalk{file: r, frames: frames, tick: 0.001, reached: reached}
 	for at := int64(0); at < r.Size; {
 		at = walk.step(at)
 		if at == 0 || at > r.Size {
 			return nil
 		}
 	}
-	var all []media.TrackTimes
-	for _, t := range walk.tracks {
+	return walk.times()
+}
+
+// times returns those of the blocks so far.
+func (w *blockWalk) times() (all []media.TrackTimes) {
+	for _, t := range w.tracks {
 		t.Start, t.End = t.first, t.last+t.Tail
 		all = append(all, t.TrackTimes)
 	}
@@ -99,6 +109,9 @@ func (w *blockWalk) step(at int64) int64 {
 		w.tick = float64(binio.Uint(body)) / 1e9
 	case idTimestamp:
 		w.cluster = float64(binio.Uint(body))
+		if w.reached != nil {
+			w.reached(w.cluster*w.tick, w.times)
+		}
 	case idSimpleBlock, idBlock:
 		if whole := min(size, uint64(len(w.buffer))); uint64(len(body)) < whole && w.isSubtitle(body) {
 			body = w.file.ReadUpTo(at, int(whole)) // or finding its styles would depend on where the buffer ends

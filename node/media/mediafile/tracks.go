@@ -17,6 +17,11 @@ import (
 // index or the packet headers, and decodes nothing. It returns nil for other containers, and if the
 // file is damaged or does not match info. The error is a read error.
 func Timeline(f io.ReaderAt, size int64, info media.Info) ([]media.TrackTimes, error) {
+	return FollowTimeline(f, size, info, nil)
+}
+
+// FollowTimeline is like [Timeline], and tells reached how far it is in a Matroska file. reached may be nil.
+func FollowTimeline(f io.ReaderAt, size int64, info media.Info, reached media.TimesWatcher) ([]media.TrackTimes, error) {
 	r := binio.NewReader(f, size)
 	frames := map[int]float64{}
 	for _, s := range info.Streams {
@@ -27,24 +32,33 @@ func Timeline(f io.ReaderAt, size int64, info media.Info) ([]media.TrackTimes, e
 	case media.MOV:
 		tracks = mp4.Timeline(r, frames)
 	case media.Matroska, media.WebM:
-		tracks = matroska.Timeline(r, frames)
+		tracks = matroska.FollowTimeline(r, frames, func(second float64, soFar func() []media.TrackTimes) {
+			if reached != nil {
+				reached(second, func() []media.TrackTimes { return matched(soFar(), info) })
+			}
+		})
 	}
 	if r.Err != nil {
 		return nil, r.Err
 	}
+	return matched(tracks, info), nil
+}
+
+// matched corrects the times of tracks by their codecs. It returns nil if they are not those of info.
+func matched(tracks []media.TrackTimes, info media.Info) []media.TrackTimes {
 	for _, s := range info.Streams {
 		if s.Index >= len(tracks) {
 			continue
 		}
 		t := &tracks[s.Index]
 		if (s.Type == "audio") != (t.Type == "audio") {
-			return nil, nil
+			return nil
 		}
 		if s.Codec == "eac3" && t.End-t.Start < 0.75*float64(t.Packets)*s.FrameSeconds() { // at high bit rates, frames are at most half as long
 			t.Drift = 0
 		}
 	}
-	return tracks, nil
+	return tracks
 }
 
 // A live recording declares its tracks before it knows whether they will get any packets.
@@ -117,4 +131,9 @@ func AddPacketTraits(f io.ReaderAt, info *media.Info) {
 // HasUnknownDuration reports whether the header of a track says that its duration is unknown, which FFmpeg reads as a very long one.
 func HasUnknownDuration(f io.ReaderAt, info media.Info) bool {
 	return info.Container == media.MOV && mp4.HasUnknownDuration(binio.NewReader(f, info.Size))
+}
+
+// TrackSizes returns the bytes of the tracks by stream index, as far as the headers of a Matroska file have them.
+func TrackSizes(f io.ReaderAt, size int64) map[int]int64 {
+	return matroska.TrackSizes(binio.NewReader(f, size))
 }

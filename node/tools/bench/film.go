@@ -28,7 +28,7 @@ func filmPart(ctx context.Context, s settings, out *report) error {
 	}
 	b := &filmBench{settings: s, out: out}
 	defer b.printGoals()
-	for _, measure := range []func(context.Context) error{b.alone, b.realMeshes, b.simulatedMeshes, b.tenfold} {
+	for _, measure := range []func(context.Context) error{b.alone, b.fromDisk, b.realMeshes, b.simulatedMeshes, b.tenfold} {
 		if err := measure(ctx); err != nil {
 			return err
 		}

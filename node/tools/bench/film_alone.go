@@ -121,6 +121,38 @@ func (b *filmBench) splitAlone(ctx context.Context) error {
 	return err
 }
 
+// fromDisk counts what the system fetches for a remux with TrueHD that does not stay in memory.
+func (b *filmBench) fromDisk(ctx context.Context) error {
+	if !b.wants("disk") {
+		return nil
+	}
+	film, err := b.shaped(ctx, testmedia.BluRay.Scaled(144), 4*b.filmSeconds)
+	if err != nil {
+		return err
+	}
+	path, err := simulatedEncoder.install(b.dir, film, "")
+	if err != nil {
+		return err
+	}
+	for _, c := range []struct {
+		name    string
+		command filmCommand
+		goal    float64
+	}{
+		{"copied", filmCommand{flags: []string{"--copy", "auto"}}, 1.1},
+		{"split", filmCommand{flags: []string{"--copy", "auto", "--crf", "30", "--preset", simulatedEncoder.asked}, path: path}, 1.3},
+	} {
+		c.command.film, c.command.output, c.command.cold = film, "out.mkv", true
+		run, err := b.transcodeFilm(ctx, c.command)
+		if err != nil {
+			return fmt.Errorf("%s: %w", c.name, err)
+		}
+		basis := fmt.Sprintf("%s / %s; %d segments", megabytes(run.fromDisk), megabytes(film.bytes), run.job.Segments)
+		b.goal("no mesh, "+c.name+": bytes from the disk, times the source", basis, run.fromDisk/film.bytes, c.goal)
+	}
+	return nil
+}
+
 func (b *filmBench) bytesAlone(film filmFile, run filmRun) {
 	how := "in one piece"
 	if run.job.Segments > 0 {

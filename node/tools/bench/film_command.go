@@ -9,8 +9,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 )
 
@@ -21,15 +23,16 @@ type filmCommand struct {
 	flags  []string
 	mesh   *rig   // nil: the command uses only this machine
 	path   string // folder in which the command looks for programs first; empty: none
+	cold   bool   // the film stays in memory only for seconds, like one that is larger than that
 	sample func() // is called ten times a second while the command runs; may be nil
 }
 
 // A filmRun is what a [filmCommand] took.
 type filmRun struct {
 	transcoded
-	began         time.Time
-	result        float64 // bytes
-	read, written float64 // bytes, of the command and its children
+	began   time.Time
+	result  float64 // bytes
+	ioBytes         // of the command and its children
 }
 
 // transcodeFilm runs the command with an empty cache, checks its result and removes it.
@@ -51,6 +54,9 @@ func (s settings) transcodeFilm(ctx context.Context, c filmCommand) (run filmRun
 	var out, said bytes.Buffer
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, &out, &said
+	if c.cold {
+		defer keepOutOfMemory(ctx, c.film.path)()
+	}
 	if run, err = measureCommand(cmd, c.sample); err != nil {
 		return run, fmt.Errorf("malla transcode: %w: %s%s", err, &said, &out)
 	}
@@ -65,7 +71,7 @@ func (s settings) transcodeFilm(ctx context.Context, c filmCommand) (run filmRun
 // those of its children, to the process that waits for it.
 func measureCommand(cmd *exec.Cmd, sample func()) (run filmRun, err error) {
 	flushDisks()
-	read, written, err := ownBytes()
+	before, err := ownBytes()
 	if err != nil {
 		return run, err
 	}
@@ -85,20 +91,37 @@ func measureCommand(cmd *exec.Cmd, sample func()) (run filmRun, err error) {
 			}
 		case failed := <-ended:
 			run.seconds = time.Since(run.began).Seconds()
-			run.read, run.written, err = ownBytes()
-			run.read, run.written = run.read-read, run.written-written
+			after, err := ownBytes()
+			run.ioBytes = ioBytes{after.read - before.read, after.fromDisk - before.fromDisk, after.written - before.written}
 			return run, errors.Join(failed, err)
 		}
 	}
 }
 
-// ownBytes returns what this process and its ended children have read from files, pipes and sockets, and written to disks.
-func ownBytes() (read, written float64, err error) {
+// ioBytes are what processes have read from files, pipes and sockets, what the system has fetched from disks for that, and what
+// they have written to disks.
+type ioBytes struct{ read, fromDisk, written float64 }
+
+// ownBytes returns those of this process and its ended children.
+func ownBytes() (n ioBytes, err error) {
 	text, err := os.ReadFile("/proc/self/io")
 	if err == nil {
 		var other float64
 		_, err = fmt.Sscanf(string(text), "rchar: %f\nwchar: %f\nsyscr: %f\nsyscw: %f\nread_bytes: %f\nwrite_bytes: %f",
-			&read, &other, &other, &other, &other, &written)
+			&n.read, &other, &other, &other, &n.fromDisk, &n.written)
 	}
-	return read, written, err
+	return n, err
+}
+
+// keepOutOfMemory drops a file from the page cache now and every two seconds, until stop is called.
+func keepOutOfMemory(ctx context.Context, path string) (stop func()) {
+	dropFromCache(path)
+	ctx, cancel := context.WithCancel(ctx)
+	var dropping sync.WaitGroup
+	dropping.Go(func() {
+		for retry.Sleep(ctx, 2*time.Second) {
+			dropFromCache(path)
+		}
+	})
+	return func() { cancel(); dropping.Wait() }
 }

@@ -59,7 +59,7 @@ type settings struct {
 
 // allCases are those of the parts transcode, speedup, scenes, quality, shrink, collection, film, lending and unequal.
 var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes " +
-	"alone 3 8 32 simulated tenfold speed idle scenes handbrake clips films mixed slow pinned")
+	"alone disk 3 8 32 simulated simulated-8 tenfold speed idle scenes handbrake clips films mixed slow pinned")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 

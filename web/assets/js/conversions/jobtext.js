@@ -48,6 +48,7 @@ export function headway(job) {
   if (job.status === 'pending' && job.queue_position > 0) words.push(t('jobs.place', { n: decimal(job.queue_position) }));
   if (job.upload_progress !== undefined) words.push(t('jobs.uploaded', { part: percent(job.upload_progress / 100) }));
   else if (has('jobs.step.' + job.step)) words.push(t('jobs.step.' + job.step));
+  if (job.phase) words.push(t('jobs.phase.' + job.phase, { part: percent((job.phase_progress ?? 0) / 100) }));
   if (!isOver(job) && job.segments > 0) words.push(t('jobs.segments', { done: decimal(job.segments_done ?? 0), all: decimal(job.segments) }));
   if (job.status !== 'processing') return words;
   if (job.fps > 0) words.push(t('jobs.fps', { n: decimal(job.fps, job.fps < 10 ? 1 : 0) }));

@@ -1,0 +1,85 @@
+package convert
+
+import (
+	"context"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+)
+
+// A Demand is the disk space that a conversion takes on the node that makes its result, in bytes, besides its input.
+type Demand struct {
+	Result int64
+	Beside int64 // while the result is written
+	Before int64 // the most until then
+
+	Arriving int64 // of the input, which this node has yet to receive
+	Others   int64 // that all other nodes of a mesh need together
+}
+
+// Peak returns the most that is on the disk at once, if the result is there so many times.
+func (d Demand) Peak(results int64) int64 { return max(d.Before, d.Beside+results*d.Result) }
+
+// checkSpace refuses a temporary conversion whose result cannot fit.
+func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) error {
+	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
+		return nil
+	}
+	return p.cfg.Fits(item.Content.Blob.Ref, p.demand(item, d, d.size().LeastParts()))
+}
+
+// readTrackSizes sets d.trackSizes, if the input is so large that they matter.
+func (p *Planner) readTrackSizes(ctx context.Context, item *state.Media, d *draft) {
+	if item.Content.Blob.Size > plan.SmallInput && !d.estimate {
+		d.trackSizes = p.cfg.Inputs.TrackSizes(ctx, item)
+	}
+}
+
+func (d *draft) size() plan.Size { return d.plan.Size().Knowing(d.trackSizes) }
+
+// demand returns the disk space for a conversion whose parts have those sizes.
+func (p *Planner) demand(item *state.Media, d *draft, parts plan.Parts) Demand {
+	const mostLinked = ffmpeg.MaxFiles * blobs.ChunkSize
+	need, source := Demand{Result: parts.Video + parts.Audio}, item.Content.Blob.Size
+	if upload, ok := p.cfg.State.View().Upload(string(item.ID)); ok && d.arriving {
+		need.Arriving = source - upload.Resumable.Stored
+	}
+	inPlace := p.cfg.LocalFiles || item.External()
+	var workingCopy int64
+	if !inPlace && source > mostLinked {
+		workingCopy = source
+	}
+	if !d.has(state.Assembly) {
+		need.Beside = workingCopy
+		return need
+	}
+
+	var pieces, extract int64
+	if d.has(state.AudioPiece) {
+		pieces = parts.Encoded
+	}
+	if d.has(state.Extract) {
+		workingCopy, extract = parts.Extract, parts.Extract
+	}
+	const pieceCopies = 3 // stored, fetched and joined
+	need.Beside, need.Before = need.Result, need.Result+workingCopy+pieceCopies*pieces
+	if p.cfg.LocalFiles {
+		return need
+	}
+
+	if d.plan.StoresExtract() { // its chunks are collected only minutes after the audio is done
+		need.Beside, need.Before = need.Beside+extract+pieces, need.Before+extract
+	}
+	if parts.Audio > ffmpeg.MaxOwnFiles*blobs.ChunkSize {
+		need.Beside += parts.Audio // it is copied instead of linked
+	}
+	if len(p.slotsFor(d)) > 1 {
+		need.Others = need.Beside
+		if !inPlace {
+			need.Others += source
+		}
+	}
+	return need
+}
