@@ -43,11 +43,11 @@ func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 		if k.DiskTotal == 0 || !isAlive(k) {
 			return nil // it may have the space
 		}
-		taken := reserveOn(k.DiskTotal, n.cfg.Reserve)
+		free, taken := k.DiskFree, reserveOn(k.DiskTotal, n.cfg.Reserve)
 		if k.ID == string(n.id) {
-			taken += uint64(least.Arriving)
+			free = n.freeAfterUpload(least.Upload, free)
 		}
-		most = max(most, k.DiskFree-min(k.DiskFree, taken))
+		most = max(most, free-min(free, taken))
 	}
 
 	need := uint64(least.Peak(2)) // the result is written, and then stored
@@ -63,6 +63,19 @@ func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 	}
 	return state.Errorf(state.Full, "making the result needs at least %s of free space on one node besides the source, and none has more than %s: "+
 		"free some, leave out tracks, or add a node.%s", humanize.Bytes(need), humanize.Bytes(most), others)
+}
+
+// freeAfterUpload returns the free bytes of this node's disk once it has received an upload, which may be "". Gossip, whose figure
+// is returned if there is no other, lags by hundreds of megabytes meanwhile.
+func (n *Node) freeAfterUpload(id string, gossiped uint64) uint64 {
+	free, _, err := files.Disk(n.cfg.Data)
+	if err != nil {
+		return gossiped
+	}
+	if upload, err := n.uploads.Get(id); err == nil {
+		free -= min(free, uint64(max(0, upload.Size-upload.Offset)))
+	}
+	return free
 }
 
 // reserveOn returns how many bytes to leave free on a disk of the given size: the configured value,

@@ -141,7 +141,7 @@ var mayImport = map[string][]string{
 		"node/ffmpeg", "node/media", "cluster/cgroup"},
 	"node/convert/worker": {"node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
-		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
+		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "blobs/files", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"node/input", "node/probe", "httpapi/api", // for the form of a dry run
 		"node/library/sidecar", // for subtitle files
 		"node/convert/replace",

@@ -211,6 +211,17 @@ func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 	return RetryJob{ID: failed.ID, Owner: c.Owner, Album: c.Album, At: c.At}.apply(t)
 }
 
+// HasTempJob reports whether a request for a temporary conversion would probably continue an earlier job, or get its result.
+func (v *View) HasTempJob(owner UserID, input blobs.Blob, key, recipe string) bool {
+	for j := range jobs.Each(v.records, "temporary", tempInputKey(owner, input)) {
+		_, hasResult := v.TempFile(owner, j.Output)
+		if j.Key == key && j.Recipe == recipe && (!j.Ended() || j.State == Failed || hasResult) {
+			return true
+		}
+	}
+	return false
+}
+
 // TempFile returns the owner's temporary file with the given ID.
 func (v *View) TempFile(owner UserID, id MediaID) (TempFile, bool) {
 	if f := tempFiles.Get(v.records, "id", key(string(id))); f != nil && f.Owner == owner {

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"context"
 
 	"malla/blobs"
@@ -15,8 +16,8 @@ type Demand struct {
 	Beside int64 // while the result is written
 	Before int64 // the most until then
 
-	Arriving int64 // of the input, which this node has yet to receive
-	Others   int64 // that all other nodes of a mesh need together
+	Upload string // that still brings the input, or ""
+	Others int64  // that all other nodes of a mesh need together
 }
 
 // Peak returns the most that is on the disk at once, if the result is there so many times.
@@ -25,6 +26,9 @@ func (d Demand) Peak(results int64) int64 { return max(d.Before, d.Beside+result
 // checkSpace refuses a temporary conversion whose result cannot fit.
 func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) error {
 	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
+		return nil
+	}
+	if p.cfg.State.View().HasTempJob(cmp.Or(ask.For, item.Owner), item.Content.Blob, ask.Key, d.recipe) { // its parts have taken some of the space
 		return nil
 	}
 	return p.cfg.Fits(item.Content.Blob.Ref, p.demand(item, d, d.size().LeastParts()))
@@ -43,8 +47,8 @@ func (d *draft) size() plan.Size { return d.plan.Size().Knowing(d.trackSizes) }
 func (p *Planner) demand(item *state.Media, d *draft, parts plan.Parts) Demand {
 	const mostLinked = ffmpeg.MaxFiles * blobs.ChunkSize
 	need, source := Demand{Result: parts.Video + parts.Audio}, item.Content.Blob.Size
-	if upload, ok := p.cfg.State.View().Upload(string(item.ID)); ok && d.arriving {
-		need.Arriving = source - upload.Resumable.Stored
+	if d.arriving {
+		need.Upload = string(item.ID)
 	}
 	inPlace := p.cfg.LocalFiles || item.External()
 	var workingCopy int64

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
+
+	"golang.org/x/sync/errgroup"
 
 	"malla/node/convert/note"
 	"malla/node/convert/plan"
@@ -25,21 +28,32 @@ func (e *Encoder) FindScanType(ctx context.Context, t Task, x media.Index) (spec
 	if err := errors.Join(err, a.CheckPaths()); err != nil {
 		return t.Request, nil, err
 	}
-	var scans []plan.Scan
-	var shapes []float64
-	for _, at := range a.plan.Survey().ScanSamples(x) {
-		seen, err := e.scanSample(ctx, a, x, at)
-		if told, ok := errors.AsType[*ffmpeg.Error](err); err != nil && (!ok || !causedByCutting[told.Kind] && told.Kind != ffmpeg.NoDecoder) {
-			return t.Request, nil, err
-		}
-		if err != nil {
-			e.runner.Logger().InfoContext(ctx, "cannot decode a sample for judging interlacing", "start", at.Start, "frame", at.From, "err", err)
-			seen = scannedSample{} // it counts as showing nothing, so that a few others cannot make the film lose frames
-		}
-		scans, shapes = append(scans, seen.scan), append(shapes, seen.shape)
+	samples := a.plan.Survey().ScanSamples(x)
+	scans, shapes := make([]plan.Scan, len(samples)), make([]float64, len(samples))
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(min(runtime.GOMAXPROCS(0), parallelScans))
+	for i, at := range samples {
+		all.Go(func() error {
+			own := a
+			own.Output += strconv.Itoa(i)
+			seen, err := e.scanSample(ctx, own, x, at)
+			told, ok := errors.AsType[*ffmpeg.Error](err)
+			if ok && (causedByCutting[told.Kind] || told.Kind == ffmpeg.NoDecoder) {
+				e.runner.Logger().InfoContext(ctx, "cannot decode a sample for judging interlacing", "start", at.Start, "frame", at.From, "err", err)
+				return nil // it counts as showing nothing, so that a few others cannot make the film lose frames
+			}
+			scans[i], shapes[i] = seen.scan, seen.shape
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		return t.Request, nil, err
 	}
 	return a.plan.Survey().WithScans(scans), a.plan.Survey().ShapeNotes(shapes), nil
 }
+
+// parallelScans is how many samples are decoded at once. The job does not exist before they are done, so the whole mesh waits.
+const parallelScans = 4
 
 // A scannedSample is what the frames of a sample show.
 type scannedSample struct {

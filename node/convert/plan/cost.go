@@ -169,20 +169,20 @@ func packetRate(sound media.Stream) float64 {
 }
 
 // packetsOf returns about how many packets some audio tracks have in the requested range.
-func (p Plan) packetsOf(sounds []media.Stream) (sum float64) {
+func packetsOf(p Plan, sounds []media.Stream) (sum float64) {
 	for _, sound := range sounds {
 		sum += packetRate(sound) * p.Trimmed(p.Input.Duration)
 	}
 	return sum
 }
 
-// outputPackets is like [Plan.packetsOf] for the audio of the output.
-func (p Plan) outputPackets() (sum float64) {
+// outputPackets is like [packetsOf] for the audio of the output.
+func outputPackets(p Plan) (sum float64) {
 	for _, sound := range p.Tracks.Sounds() {
 		if !p.Tracks.Copies(sound) {
 			sound = media.Stream{}
 		}
-		sum += p.packetsOf([]media.Stream{sound})
+		sum += packetsOf(p, []media.Stream{sound})
 	}
 	return sum
 }
@@ -190,10 +190,10 @@ func (p Plan) outputPackets() (sum float64) {
 // ExtractCost returns the expected CPU seconds of making the extract; see [Plan.ReadsExtract].
 func (p Plan) ExtractCost() float64 {
 	sounds := slices.DeleteFunc(slices.Clone(p.Input.Streams), func(s media.Stream) bool { return s.Type != "audio" })
-	return StartCost + walkCost*p.packetsOf(sounds) + copyCost*float64(p.Size().Extract())
+	return StartCost + walkCost*packetsOf(p, sounds) + copyCost*float64(p.Size().Extract())
 }
 
 // writingCost returns the expected CPU seconds for FFmpeg to write the audio of the output from an extract or from pieces, without encoding.
 func (p Plan) writingCost() float64 {
-	return StartCost + packetCost*p.outputPackets() + copyCost*float64(p.Size().GuessAudio())
+	return StartCost + packetCost*outputPackets(p) + copyCost*float64(p.Size().GuessAudio())
 }

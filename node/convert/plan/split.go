@@ -103,7 +103,7 @@ func (s Splitter) joinCost() float64 {
 		listed = frames
 	}
 	if listed > 0 && !p.Tracks.CopiesTrueHD() {
-		listed += 2 * p.outputPackets() // of the result, and of the audio task
+		listed += 2 * outputPackets(p) // of the result, and of the audio task
 	}
 	return p.writingCost() + packetCost*frames + listingCost*listed
 }

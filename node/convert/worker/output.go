@@ -65,7 +65,7 @@ func (o storedOutput) keep(ctx context.Context, path string) (blobs.Blob, error)
 		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
 	}
 	defer f.Close()
-	blob, err := o.w.store(ctx, o.t, f)
+	blob, err := o.store(ctx, f)
 	if err != nil {
 		return blobs.Blob{}, fmt.Errorf("%w: %w", errStoreOutput, err)
 	}
@@ -135,7 +135,7 @@ func (o localOutput) keep(_ context.Context, path string) (blobs.Blob, error) {
 
 func (o localOutput) write(ctx context.Context, r io.Reader) (blobs.Blob, error) {
 	path := filepath.Join(o.t.dir, "extract")
-	if err := o.w.writeFile(path, r); err != nil {
+	if err := writeFile(o.w.cfg.Blobs, path, r); err != nil {
 		return blobs.Blob{}, err
 	}
 	return o.keep(ctx, path)

@@ -44,7 +44,7 @@ func (p phase) progress(moved int64, fraction float64, now time.Time) PhaseProgr
 	return at
 }
 
-// beginPhase implements [ffmpeg.WithPhases] for an attempt.
-func (w *Worker) beginPhase(a attempt, name ffmpeg.Phase, bytes int64) {
-	w.updateStatus(a, func(r *running) { r.phase = phase{name: name, began: time.Now(), from: r.moved.Load(), bytes: bytes} })
+// beginPhase implements [ffmpeg.WithPhases].
+func (r *running) beginPhase(name ffmpeg.Phase, bytes int64) {
+	r.phase = phase{name: name, began: time.Now(), from: r.moved.Load(), bytes: bytes}
 }

@@ -218,7 +218,7 @@ func (s *completeSource) fillExtract(ctx context.Context, shared *sharedInput) (
 		}
 	}
 
-	err := s.extract(ctx, func(r io.Reader) error { return s.w.writeFile(path, r) })
+	err := s.extract(ctx, func(r io.Reader) error { return writeFile(s.w.cfg.Blobs, path, r) })
 	if err != nil {
 		return nil, err
 	}
@@ -226,12 +226,12 @@ func (s *completeSource) fillExtract(ctx context.Context, shared *sharedInput) (
 }
 
 // writeFile writes a file of unknown size.
-func (w *Worker) writeFile(path string, r io.Reader) error {
+func writeFile(disk input.Disk, path string, r io.Reader) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	_, err = io.CopyBuffer(reservingWriter{f, w.cfg.Blobs}, r, make([]byte, 256<<10))
+	_, err = io.CopyBuffer(reservingWriter{f, disk}, r, make([]byte, 256<<10))
 	return errors.Join(err, f.Close())
 }
 

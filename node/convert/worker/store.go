@@ -11,8 +11,8 @@ import (
 	"malla/node/ffmpeg"
 )
 
-// store stores the output of an attempt, and spoils the file.
-func (w *Worker) store(ctx context.Context, t *taskRun, f *os.File) (blobs.Blob, error) {
+// store stores a file, and spoils it.
+func (o storedOutput) store(ctx context.Context, f *os.File) (blobs.Blob, error) {
 	const enoughToLearn = 64 << 20 // bytes
 	info, err := f.Stat()
 	if err != nil {
@@ -20,9 +20,9 @@ func (w *Worker) store(ctx context.Context, t *taskRun, f *os.File) (blobs.Blob,
 	}
 	ffmpeg.BeginPhase(ctx, ffmpeg.Storing, info.Size())
 	began := time.Now()
-	blob, err := t.output.write(ctx, &consumedFile{ctx: ctx, file: f})
+	blob, err := o.write(ctx, &consumedFile{ctx: ctx, file: f})
 	if err == nil && blob.Size >= enoughToLearn {
-		w.storeRate.Store(int64(float64(blob.Size) / time.Since(began).Seconds()))
+		o.w.storeRate.Store(int64(float64(blob.Size) / time.Since(began).Seconds()))
 	}
 	return blob, err
 }

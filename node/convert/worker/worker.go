@@ -198,7 +198,9 @@ func (w *Worker) start(ctx context.Context, a attempt, ended chan<- attempt) {
 	run, stop := context.WithCancel(ctx)
 	w.running[a] = &running{stop: stop}
 	run = ffmpeg.WithActivity(run, &w.running[a].moved)
-	run = ffmpeg.WithPhases(run, func(p ffmpeg.Phase, bytes int64) { w.beginPhase(a, p, bytes) })
+	run = ffmpeg.WithPhases(run, func(p ffmpeg.Phase, bytes int64) {
+		w.updateStatus(a, func(r *running) { r.beginPhase(p, bytes) })
+	})
 	w.loops.Go(func() {
 		defer stop()
 		w.attempt(ctx, run, a)
