@@ -167,6 +167,12 @@ func TestTranscodeAloneNeedsLittleSpace(t *testing.T) {
 	if said, err := r.command("b.mkv", "").CombinedOutput(); err == nil || !bytes.Contains(said, []byte("the result needs at least 1")) {
 		t.Errorf("a copy: got %v: %s, want the space that it needs", err, said)
 	}
+	roomy := r.cache
+	r.cache = mount.Temp(t, "-t", "tmpfs", "-o", "size=300m", "tmpfs")
+	if said, err := r.command("b.mkv", "", splitAlone...).CombinedOutput(); err == nil || !bytes.Contains(said, []byte("in your cache directory, which has")) {
+		t.Errorf("a cache with little more than the reserve: got %v: %s, want a refusal", err, said)
+	}
+	r.cache = roomy
 	if said, err := r.command("b.mkv", "", splitAlone...).CombinedOutput(); err != nil {
 		t.Errorf("got %v: %s, want it to work without space for the source", err, said)
 	}

@@ -36,33 +36,54 @@ func (n *Node) ownFreeSpace() uint64 {
 // resultFits returns an error if there is no space for a temporary conversion.
 func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 	if n.local != nil {
-		return n.local.CheckSpace(input, localfiles.Space{Result: least.Result, Cache: least.Peak(0), Both: least.Peak(1)})
+		cache := least.Peak(0) + int64(n.reserve) + almostFull // or the node would take no task
+		return n.local.CheckSpace(input, localfiles.Space{Result: least.Result, Cache: cache, Both: least.Peak(1)})
 	}
-	var most uint64
-	for _, k := range n.members() {
-		if k.DiskTotal == 0 || !isAlive(k) {
-			return nil // it may have the space
-		}
-		free, taken := k.DiskFree, reserveOn(k.DiskTotal, n.cfg.Reserve)
-		if k.ID == string(n.id) {
-			free = n.freeAfterUpload(least.Upload, free)
-		}
-		most = max(most, free-min(free, taken))
+	free, isHere := n.spaceFor(least)
+	if isHere {
+		const perSlot = 5 * blobs.ChunkSize // that a running segment reserves for its input and its output
+		least.Before += perSlot * int64(n.slots())
 	}
-
 	need := uint64(least.Peak(2)) // the result is written, and then stored
-	if need > most && files.CanPunchHoles(filepath.Join(n.cfg.Data, "scratch")) {
+	if need > free && files.CanPunchHoles(filepath.Join(n.cfg.Data, "scratch")) {
 		need = uint64(least.Peak(1))
 	}
-	if need <= most {
+
+	switch {
+	case need <= free:
 		return nil
+	case !isHere:
+		return state.Errorf(state.Full, "making the result needs at least %s of free space on one node, and none has more than %s: free some, or add a node",
+			humanize.Bytes(need), humanize.Bytes(free))
 	}
 	others := ""
 	if least.Others > 0 {
-		others = fmt.Sprintf(" The other nodes together need %s.", humanize.Bytes(uint64(least.Others)))
+		others = fmt.Sprintf(", or log in to a node with more. The other nodes together need %s", humanize.Bytes(uint64(least.Others)))
 	}
-	return state.Errorf(state.Full, "making the result needs at least %s of free space on one node besides the source, and none has more than %s: "+
-		"free some, leave out tracks, or add a node.%s", humanize.Bytes(need), humanize.Bytes(most), others)
+	return state.Errorf(state.Full, "making the result needs at least %s of free space besides the source on the node that joins the segments, "+
+		"which has %s: free some, or leave out tracks%s", humanize.Bytes(need), humanize.Bytes(free), others)
+}
+
+// spaceFor returns the free bytes of the node that would make a result. Segments go to this one, and are joined here. A file in one
+// piece can go to any.
+func (n *Node) spaceFor(least convert.Demand) (free uint64, isHere bool) {
+	for _, k := range n.members() {
+		own, isSelf := k.DiskFree, k.ID == string(n.id)
+		if isSelf {
+			own = n.freeAfterUpload(least.Upload, own)
+		}
+		own -= min(own, reserveOn(k.DiskTotal, n.cfg.Reserve))
+		if k.DiskTotal == 0 || !isAlive(k) {
+			own = math.MaxUint64 // it may have the space
+		}
+
+		stores := k.Draining == "" && k.Disk == "" && !k.ConvertOnly
+		if isSelf && least.Split && stores && k.Slots > 0 {
+			return own, true
+		}
+		free = max(free, own)
+	}
+	return free, false
 }
 
 // freeAfterUpload returns the free bytes of this node's disk once it has received an upload, which may be "". Gossip, whose figure

@@ -149,3 +149,16 @@ func TestTempJobThatReplacesEndsWithAnObjectionAndNoOutput(t *testing.T) {
 		t.Errorf("got %+v, want a completed job with the objection", j)
 	}
 }
+
+func TestTempJobIsFoundWhileARequestWouldContinueIt(t *testing.T) {
+	st, job := withTempFile(t), tempJob("j")
+	has := func(key string) bool { return st.s.View().HasTempJob("u1", content("input").Blob, key, job.Recipe) }
+	st.ok(job)
+	if !has("") || has("another destination") {
+		t.Errorf("got %t, and %t with another key, want only the first", has(""), has("another destination"))
+	}
+	st.ok(CancelJob{ID: "j", Owner: "u1", At: now})
+	if has("") {
+		t.Error("got a canceled job, want none")
+	}
+}

@@ -19,16 +19,24 @@ func TestLargeFilmWithCopiedAudioNeedsItsResultTwice(t *testing.T) {
 	film := ffmpegtest.Make(t, "a.mkv", "-f", "lavfi", "-i", "testsrc2=s=320x180:r=24:d=48", "-f", "lavfi", "-i", "anoisesrc=r=192000:d=48:seed=1",
 		"-ac", "8", "-c:v", "libx264", "-preset", "ultrafast", "-g", "24", "-crf", "40", "-c:a", "pcm_s32le")
 	flags := slices.Concat(splitFinely, []string{"--audio-codec", "copy"})
-	for name, results := range map[string]float64{"enough": 2.3, "too little": 1.6} {
+	for name, row := range map[string]struct {
+		results float64 // that fit on the first node
+		nodes   int
+	}{"enough": {2.5, 1}, "too little": {1.6, 1}, "only another node has enough": {1.6, 2}} {
 		t.Run(name, func(t *testing.T) {
-			disk := mount.Temp(t, "-t", "tmpfs", "-o", fmt.Sprintf("size=%.0f", emptyNode+(1+results)*audio), "tmpfs")
+			disk := mount.Temp(t, "-t", "tmpfs", "-o", fmt.Sprintf("size=%.0f", emptyNode+(1+row.results)*audio), "tmpfs")
 			f, tools := &filmRig{fast: true}, ffmpegtest.FastSegments(t, "ultrafast", "")
-			f.transcodeRig = newTranscodeRig(t, 1, func(_ int, cfg *node.Config) { cfg.FFmpeg, cfg.Slots, cfg.Data, cfg.Reserve = tools, 3, disk, 10e6 })
+			f.transcodeRig = newTranscodeRig(t, row.nodes, func(i int, cfg *node.Config) {
+				cfg.FFmpeg, cfg.Slots, cfg.Reserve = tools, 3, 10e6
+				if i == 0 {
+					cfg.Data = disk
+				}
+			})
 			if err := os.Symlink(film, f.at("a.mkv")); err != nil {
 				t.Fatal(err)
 			}
-			if results < 2 {
-				f.fails(exit.Failed, "making the result needs at least 59", append([]string{"transcode", f.at("a.mkv"), f.at("b.mkv")}, flags...)...)
+			if row.results < 2 {
+				f.fails(exit.Failed, "making the result needs at least 7", append([]string{"transcode", f.at("a.mkv"), f.at("b.mkv")}, flags...)...)
 				return
 			}
 

@@ -16,6 +16,7 @@ type Demand struct {
 	Beside int64 // while the result is written
 	Before int64 // the most until then
 
+	Split  bool   // so that node is the one that was asked
 	Upload string // that still brings the input, or ""
 	Others int64  // that all other nodes of a mesh need together
 }
@@ -55,16 +56,17 @@ func (p *Planner) demand(item *state.Media, d *draft, parts plan.Parts) Demand {
 	if !inPlace && source > mostLinked {
 		workingCopy = source
 	}
-	if !d.has(state.Assembly) {
+	need.Split = d.count(state.Segment) > 0
+	if !need.Split {
 		need.Beside = workingCopy
 		return need
 	}
 
 	var pieces, extract int64
-	if d.has(state.AudioPiece) {
+	if d.count(state.AudioPiece) > 0 {
 		pieces = parts.Encoded
 	}
-	if d.has(state.Extract) {
+	if d.count(state.Extract) > 0 {
 		workingCopy, extract = parts.Extract, parts.Extract
 	}
 	const pieceCopies = 3 // stored, fetched and joined
@@ -79,8 +81,11 @@ func (p *Planner) demand(item *state.Media, d *draft, parts plan.Parts) Demand {
 	if parts.Audio > ffmpeg.MaxOwnFiles*blobs.ChunkSize {
 		need.Beside += parts.Audio // it is copied instead of linked
 	}
+	if parts.Video > mostLinked*int64(d.count(state.Segment)) {
+		need.Beside += parts.Video // likewise
+	}
 	if len(p.slotsFor(d)) > 1 {
-		need.Others = need.Beside
+		need.Others = need.Result
 		if !inPlace {
 			need.Others += source
 		}

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
-	"slices"
 
 	"malla/cluster/state"
 	"malla/node/convert/note"
@@ -191,9 +190,14 @@ func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewT
 	return k
 }
 
-// has reports whether there is a task of that kind.
-func (d *draft) has(kind state.TaskKind) bool {
-	return slices.ContainsFunc(d.tasks, func(k state.NewTask) bool { return k.Kind == kind })
+// count returns the number of tasks of a kind.
+func (d *draft) count(kind state.TaskKind) (n int) {
+	for _, k := range d.tasks {
+		if k.Kind == kind {
+			n++
+		}
+	}
+	return n
 }
 
 func encodesVideo(kind state.TaskKind) bool {

@@ -24,11 +24,7 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 	for _, n := range append(d.notes, d.plan.ChannelNotes()...) {
 		shown.Notes = append(shown.Notes, api.JobNote(n))
 	}
-	for _, task := range d.tasks {
-		if task.Kind == state.Segment {
-			shown.Segments++
-		}
-	}
+	shown.Segments = d.count(state.Segment)
 	if !ask.Estimate {
 		need := p.demand(&item, d, d.size().LikelyParts())
 		shown.Disk, shown.OtherDisks = need.Peak(1), need.Others

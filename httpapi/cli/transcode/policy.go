@@ -74,7 +74,8 @@ func nextStep(last step, s situation) step {
 	_, unsaved := errors.AsType[*saveError](s.err)
 	stopped := s.err != nil && (s.interrupted || outcome.StopsAll(s.err))
 	keepsSegments := failedHalfway && !s.hasQuota
-	if unsaved || stopped || keepsSegments {
+	keepsUpload := s.reused && status == http.StatusInsufficientStorage && !s.hasQuota // an earlier job may need it
+	if unsaved || stopped || keepsSegments || keepsUpload {
 		return keepWork
 	}
 	return cleanUp

@@ -32,6 +32,11 @@ func (s Size) LikelyParts() Parts {
 func (s Size) LeastParts() Parts {
 	p := s.plan
 	all, bound := Parts{Extract: s.Extract()}, int64(0)
+	for _, track := range p.Input.Streams {
+		if track.Type == "audio" && !s.knows(track) { // it may be silence
+			all.Extract = max(0, all.Extract-int64(s.sourceRate(track)*p.Input.Duration/8))
+		}
+	}
 	for _, sound := range p.Tracks.Sounds() {
 		copied := p.Tracks.Copies(sound)
 		least := int64(p.Audio.For(sound).minRate(sound, copied) * p.Duration() / 8)
@@ -39,7 +44,7 @@ func (s Size) LeastParts() Parts {
 		switch {
 		case !copied:
 			all.Encoded += least
-		case s.known[sound.Index] > 0 || sound.BitRate > 0:
+		case s.knows(sound):
 			least = s.guessTrack(sound)
 		}
 		all.Audio += least
@@ -51,6 +56,9 @@ func (s Size) LeastParts() Parts {
 	}
 	return all
 }
+
+// knows reports whether the size of a track of the input is more than a guess.
+func (s Size) knows(track media.Stream) bool { return s.known[track.Index] > 0 || track.BitRate > 0 }
 
 // guessTrack returns the likely bytes of an audio track in the output.
 func (s Size) guessTrack(sound media.Stream) int64 {

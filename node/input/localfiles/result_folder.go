@@ -72,7 +72,7 @@ func (f *Files) CheckSpace(source blobs.Ref, least Space) error {
 		return state.Errorf(state.Full, "the result and its parts need at least %s of free space on the disk of %s, which has %s: "+
 			"free some, or set XDG_CACHE_HOME to another disk", size(least.Both), files.ReadableName(dir), size(to.free))
 	case cache.lacks(least.Cache):
-		return state.Errorf(state.Full, "the segments need at least %s of free space in your cache directory, which has %s: free some, or set XDG_CACHE_HOME",
+		return state.Errorf(state.Full, "the conversion needs at least %s of free space in your cache directory, which has %s: free some, or set XDG_CACHE_HOME",
 			size(least.Cache), size(cache.free))
 	}
 	return nil
