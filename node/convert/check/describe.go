@@ -21,11 +21,11 @@ type Description struct {
 // Describe completes the probe result of a file, which may be stored in several parts. It starts no
 // process.
 func Describe(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths ...string) (Description, error) {
-	return Follow(ctx, r, info, paths, nil)
+	return Follow(ctx, r, info, paths)
 }
 
-// Follow is like [Describe], and tells reached how far it has read a Matroska file. reached may be nil.
-func Follow(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths []string, reached media.TimesWatcher) (d Description, err error) {
+// Follow is like [Describe], and tells watchers how far it has read a Matroska file.
+func Follow(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths []string, watchers ...media.TimesWatcher) (d Description, err error) {
 	d.Info = info
 	began := time.Now()
 	f, err := ffmpeg.OpenMultiFile(ctx, paths)
@@ -34,11 +34,11 @@ func Follow(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths []stri
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	if d.Times, err = mediafile.FollowTimeline(f.Skipper(ctx), f.Size, info, reached); err != nil {
+	if d.Times, err = mediafile.Timeline(f.Skipper(ctx), f.Size, info, watchers...); err != nil {
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
 	}
 	d.TagNames = mediafile.TagNames(f, f.Size, d.Info)
-	if reached == nil { // otherwise it has mostly waited
+	if watchers == nil { // otherwise it has mostly waited
 		d.Took = time.Since(began)
 	}
 	return d, nil

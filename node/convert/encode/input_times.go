@@ -80,9 +80,12 @@ func (e *Encoder) choicesFor(ctx context.Context, a attempt, in check.Descriptio
 	return c
 }
 
+// A leadingRun writes the output, and moves the leader meanwhile.
+type leadingRun func(context.Context, *leader) error
+
 // whileFollowing calls run, and reads the true description of the input behind the progress that it reports. It returns
 // errTimesMatter if the attempt would have been another one than with the assumed description, and then stops run early.
-func (e *Encoder) whileFollowing(ctx context.Context, a attempt, assumed check.Description, run func(context.Context, *leader) error) (check.Description, error) {
+func (e *Encoder) whileFollowing(ctx context.Context, a attempt, assumed check.Description, run leadingRun) (check.Description, error) {
 	const compareEvery = 30 // seconds of the film
 	choices := e.choicesFor(ctx, a, assumed)
 	differs := func(times []media.TrackTimes) bool {

@@ -16,12 +16,8 @@ import (
 // Timeline returns the times of the tracks of an MP4 or Matroska file by stream index. It reads the
 // index or the packet headers, and decodes nothing. It returns nil for other containers, and if the
 // file is damaged or does not match info. The error is a read error.
-func Timeline(f io.ReaderAt, size int64, info media.Info) ([]media.TrackTimes, error) {
-	return FollowTimeline(f, size, info, nil)
-}
-
-// FollowTimeline is like [Timeline], and tells reached how far it is in a Matroska file. reached may be nil.
-func FollowTimeline(f io.ReaderAt, size int64, info media.Info, reached media.TimesWatcher) ([]media.TrackTimes, error) {
+// Watchers are told how far it has read a Matroska file.
+func Timeline(f io.ReaderAt, size int64, info media.Info, watchers ...media.TimesWatcher) ([]media.TrackTimes, error) {
 	r := binio.NewReader(f, size)
 	frames := map[int]float64{}
 	for _, s := range info.Streams {
@@ -33,7 +29,7 @@ func FollowTimeline(f io.ReaderAt, size int64, info media.Info, reached media.Ti
 		tracks = mp4.Timeline(r, frames)
 	case media.Matroska, media.WebM:
 		tracks = matroska.FollowTimeline(r, frames, func(second float64, soFar func() []media.TrackTimes) {
-			if reached != nil {
+			for _, reached := range watchers {
 				reached(second, func() []media.TrackTimes { return matched(soFar(), info) })
 			}
 		})

@@ -72,7 +72,9 @@ func (b *filmBench) realMeshes(ctx context.Context) error {
 
 // simulatedMeshes measures 32 nodes, or the series that ends with them.
 func (b *filmBench) simulatedMeshes(ctx context.Context) error {
-	cases := []meshCase{{nodes: 1, upload: 15}, {nodes: 3, upload: 45}, {nodes: 8, upload: 90, goal: 1.3}, {nodes: 16, upload: 130}, {nodes: 32, upload: 200, goal: 1.4}}
+	cases := []meshCase{
+		{nodes: 1, upload: 15}, {nodes: 3, upload: 45}, {nodes: 8, upload: 90, goal: 1.3}, {nodes: 16, upload: 130}, {nodes: 32, upload: 200, goal: 1.4},
+	}
 	switch {
 	case b.wants("simulated"):
 	case b.wants("32"):
