@@ -86,9 +86,10 @@ func (s Size) sourceRate(sound media.Stream) float64 {
 
 // Extract returns the likely size of the extract; see [Plan.ReadsExtract]. That of a damaged or unusual file may be as large as the file.
 func (s Size) Extract() int64 {
-	const frameHeaders = 2_000 // bits per second
+	const frameHeaders = 2_000                 // bits per second
+	const head = media.VideoProbeBytes + 1<<20 // what FFmpeg probes, chapters and tags
 	in := s.plan.Input
-	bytes := float64(media.VideoProbeBytes)
+	bytes := float64(head)
 	for _, track := range in.Streams {
 		switch {
 		case track.Type == "video":
