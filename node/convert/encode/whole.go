@@ -115,7 +115,7 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 		work := passes{encoder: e}
 		run := func(ctx context.Context, ahead *leader) error {
 			work.asked = ahead.watch(progress)
-			return e.runJoined(ctx, &tried, &work)
+			return work.runJoined(ctx, &tried)
 		}
 		switch {
 		case err != nil:
@@ -169,10 +169,11 @@ func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress f
 }
 
 // runJoined writes the output with the audio pieces that fit. It leaves the tracks that were written, and those pieces, in a.
-func (e *Encoder) runJoined(ctx context.Context, a *attempt, work *passes) error {
+func (p *passes) runJoined(ctx context.Context, a *attempt) error {
+	e := p.encoder
 	a.joined = e.joinSounds(ctx, *a)
 	err := e.onCard(ctx, *a, ffmpeg.WholeVideo, func(on attempt) (err error) {
-		a.tracks, err = work.runChecked(ctx, on)
+		a.tracks, err = p.runChecked(ctx, on)
 		return err
 	})
 	for _, joined := range a.joined {
