@@ -215,7 +215,9 @@ func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 func (v *View) HasTempJob(owner UserID, input blobs.Blob, key, recipe string) bool {
 	for j := range jobs.Each(v.records, "temporary", tempInputKey(owner, input)) {
 		_, hasResult := v.TempFile(owner, j.Output)
-		if j.Key == key && j.Recipe == recipe && (!j.Ended() || j.State == Failed || hasResult) {
+		isSame := j.Key == key && j.Recipe == recipe
+		continues := !j.Ended() || j.State == Failed || hasResult
+		if isSame && continues {
 			return true
 		}
 	}

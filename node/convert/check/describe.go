@@ -34,7 +34,8 @@ func Follow(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths []stri
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	if d.Times, err = mediafile.Timeline(f.Skipper(ctx), f.Size, info, watchers...); err != nil {
+	d.Times, err = mediafile.Timeline(f.Skipper(ctx), f.Size, info, watchers...)
+	if err != nil {
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
 	}
 	d.TagNames = mediafile.TagNames(f, f.Size, d.Info)

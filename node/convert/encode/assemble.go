@@ -28,7 +28,8 @@ func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, p
 		return Report{}, err
 	}
 	a.tracks = a.tracks.AsEncoded("video")
-	if a.read.passedOn, err = readPassedHeader(j.file(j.Rest)...); err != nil {
+	a.read.passedOn, err = readPassedHeader(j.file(j.Rest)...)
+	if err != nil {
 		return Report{}, err
 	}
 	report, err := e.join(ctx, a, x, j, progress)

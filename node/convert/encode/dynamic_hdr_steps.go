@@ -92,7 +92,8 @@ func (o outputEditor) settleJoinedDolby(j Join) (err error) {
 			with++
 		}
 	}
-	if o.report.hasDolby = with == len(j.Parts); o.report.hasDolby || with == 0 {
+	o.report.hasDolby = with == len(j.Parts)
+	if o.report.hasDolby || with == 0 {
 		return nil
 	}
 	o.report.Notes = note.Add(o.report.Notes, note.DolbyVisionMissing.With())
