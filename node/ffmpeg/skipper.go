@@ -4,17 +4,21 @@ import (
 	"context"
 	"io"
 	"os"
+	"time"
 )
 
 // A Skipper reads a file for a parser that moves forwards and skips most bytes, such as the frames between the audio of a film.
 // The system takes its small reads for the start of a long one, and would fetch all of the file from the disk. So
 // a Skipper turns that off while most bytes are skipped, and reads ahead by itself, about as far as the parser usually goes on.
 //
+// That takes two requests for each frame, which is slower than reading everything if the disk is far away or must seek. Then
+// the system reads ahead after all.
+//
 // Skipped bytes count for [WithActivity] too. It is not safe for concurrent use.
 type Skipper struct {
-	ctx  context.Context
-	from io.ReaderAt
-	file *os.File // behind from; nil if unknown
+	ctx    context.Context
+	from   io.ReaderAt
+	system readahead // nil if it cannot be advised
 
 	buffer []byte
 	start  int64 // offset of buffer
@@ -25,7 +29,14 @@ type Skipper struct {
 
 	taken, skipped int64 // bytes since they were last compared
 	skips          bool  // as the system was told
+	speed          skipSpeed
 	adviseAt       int64 // offset at which to tell it again
+}
+
+// A readahead is that of the system, for one open file.
+type readahead interface {
+	stop(from int64)
+	allow()
 }
 
 const (
@@ -37,7 +48,11 @@ const (
 
 // NewSkipper returns a reader of from that works until ctx ends. file is the one that from reads, or nil.
 func NewSkipper(ctx context.Context, from io.ReaderAt, file *os.File) *Skipper {
-	return &Skipper{ctx: ctx, from: from, file: file}
+	s := &Skipper{ctx: ctx, from: from}
+	if file != nil {
+		s.system = fileReadahead{file}
+	}
+	return s
 }
 
 // Skipper returns a [Skipper] for the file, which must have no holes.
@@ -82,7 +97,8 @@ func (s *Skipper) follow(at, n int64) {
 		s.skipped += gap
 	}
 	if s.taken+s.skipped >= adviseEvery {
-		s.advise(at, s.skipped >= 2*s.taken)
+		s.speed.add(s.taken+s.skipped, s.skips)
+		s.advise(at, s.skipped >= 2*s.taken && s.speed.favoursSkipping())
 		s.taken, s.skipped = 0, 0
 	}
 }
@@ -91,14 +107,14 @@ func (s *Skipper) follow(at, n int64) {
 // other readers of the file can start the system's readahead too.
 func (s *Skipper) advise(at int64, skips bool) {
 	const againAfter = 512 << 20 // bytes, at most
-	if s.file == nil || (skips == s.skips && at < s.adviseAt) {
+	if s.system == nil || (skips == s.skips && at < s.adviseAt) {
 		return
 	}
 	s.skips, s.adviseAt = skips, at+min(at, againAfter)
 	if skips {
-		stopReadahead(s.file, at)
+		s.system.stop(at)
 	} else {
-		allowReadahead(s.file)
+		s.system.allow()
 	}
 }
 
@@ -122,10 +138,51 @@ func (s *Skipper) fill(at, n int64) error {
 		s.buffer = make([]byte, min(2*n, skipperBuffer))
 	}
 	have := copy(s.buffer[:n], kept)
+	began := time.Now()
 	more, err := s.from.ReadAt(s.buffer[have:n], at+int64(have))
+	s.speed.waited += time.Since(began)
 	s.buffer, s.start = s.buffer[:have+more], at
 	if err == io.EOF {
 		return nil
 	}
 	return err
+}
+
+// A skipSpeed compares how fast a parser gets through a file with the system's readahead and without it.
+type skipSpeed struct {
+	with, without float64 // bytes per second of waiting, as last measured; 0: not yet
+
+	// The current measurement.
+	skips  bool
+	passed int64
+	waited time.Duration
+}
+
+// add records bytes that were passed while the system was told that the parser skips, or not.
+func (s *skipSpeed) add(passed int64, skips bool) {
+	const enough = 64 << 20 // bytes; several windows of any readahead
+	if skips != s.skips {   // some of those were fetched the other way
+		s.skips, s.passed, s.waited = skips, 0, 0
+		return
+	}
+	s.passed += passed
+	if s.passed < enough {
+		return
+	}
+	rate := float64(s.passed) / max(s.waited, time.Microsecond).Seconds()
+	if skips {
+		s.without = rate
+	} else {
+		s.with = rate
+	}
+	s.passed, s.waited = 0, 0
+}
+
+// favoursSkipping is true unless that is slow, and reading everything is faster or has not been tried.
+func (s *skipSpeed) favoursSkipping() bool {
+	const fastEnough = 100e6 // bytes per second: a gigabit line cannot bring all bytes sooner
+	if s.without == 0 || s.without >= fastEnough {
+		return true
+	}
+	return s.with != 0 && s.with <= s.without
 }

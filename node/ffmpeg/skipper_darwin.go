@@ -6,7 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// stopReadahead makes the system read only what is asked for. Only speed depends on it, so errors are ignored.
-func stopReadahead(f *os.File, _ int64) { _, _ = unix.FcntlInt(f.Fd(), unix.F_RDAHEAD, 0) }
+type fileReadahead struct{ file *os.File }
 
-func allowReadahead(f *os.File) { _, _ = unix.FcntlInt(f.Fd(), unix.F_RDAHEAD, 1) }
+// stop makes the system read only what is asked for. Only speed depends on it, so errors are ignored.
+func (r fileReadahead) stop(_ int64) { _, _ = unix.FcntlInt(r.file.Fd(), unix.F_RDAHEAD, 0) }
+
+func (r fileReadahead) allow() { _, _ = unix.FcntlInt(r.file.Fd(), unix.F_RDAHEAD, 1) }

@@ -4,7 +4,9 @@ package ffmpeg
 
 import "os"
 
-// stopReadahead does nothing: Windows decides that when a file is opened.
-func stopReadahead(*os.File, int64) {}
+type fileReadahead struct{ file *os.File }
 
-func allowReadahead(*os.File) {}
+// stop does nothing: Windows decides that when a file is opened.
+func (fileReadahead) stop(int64) {}
+
+func (fileReadahead) allow() {}
