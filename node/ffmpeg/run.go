@@ -101,7 +101,7 @@ func (r *Runner) Produce(ctx context.Context, m Invocation, progress func(Progre
 }
 
 // largePages makes glibc use huge pages and keep freed memory, so that frame buffers are reused.
-// H.264 encodes 5 % faster with a quarter more memory. Other C libraries ignore it.
+// H.264 encodes 5 % faster with a quarter more memory. SVT-AV1 has pools of its own, and gets slower. Other C libraries ignore it.
 const largePages = "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.arena_max=1" +
 	":glibc.malloc.mmap_threshold=1073741824:glibc.malloc.trim_threshold=4294967296"
 
@@ -153,9 +153,13 @@ func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress))
 	if m.Alive != nil {
 		alive = m.Alive
 	}
+	launch := r.encoding
+	if slices.Contains(m.Args, libSVTAV1) {
+		launch.env = nil // see [largePages]
+	}
 	res, err := run(child{
 		path:    r.tools.FFmpeg,
-		launch:  r.encoding,
+		launch:  launch,
 		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.Args))),
 		dir:     cmp.Or(m.InputDir, m.Dir),
 		own:     m.InputDir == "",
