@@ -29,11 +29,14 @@ func combingOf(top, bottom []byte, width int) (c combing) {
 		if y%combHeight == 0 {
 			clear(blocks)
 		}
-		above, below, sameField := line(y-1), line(y+1), line(y+2)
-		for x, pixel := range line(y) {
+		own, above, below, sameField := line(y), line(y-1), line(y+1), line(y+2)
+		for x, pixel := range own {
 			up, down := int(pixel)-int(above[x]), int(pixel)-int(below[x])
 			sum += abs(up + down)
-			if apart := min(abs(up), abs(down)); up*down > 0 && apart > noise && abs(up-down) < apart && abs(int(pixel)-int(sameField[x])) < apart {
+
+			// Grain makes each condition for a combed pixel unpredictable, so they are joined without branches.
+			apart := max(min(up, down), min(-up, -down)) // positive if both neighbours are darker, or both lighter
+			if apart > max(noise, abs(up-down), abs(int(pixel)-int(sameField[x]))) {
 				blocks[x/combWidth]++
 				c.peak = max(c.peak, blocks[x/combWidth])
 			}
