@@ -166,13 +166,17 @@ func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
 	}
 	for _, j := range collect(jobs.Each(t.records, "temporary", tempInputKey(c.Owner, input))) {
 		switch result, kept := t.view().TempFile(j.Owner, j.Output); {
-		case j.Key != c.Key || j.Recipe == c.Recipe:
+		case !j.isReplacedBy(c.Key, c.Recipe):
 		case !j.Ended():
 			t.endJob(j, Canceled, withdrawn("replaced by a request with other options"), c.At)
 		case kept:
 			t.dropTempFile(&result)
 		}
 	}
+}
+
+func (j *Job) isReplacedBy(key, recipe string) bool {
+	return key != "" && j.Key == key && j.Recipe != recipe
 }
 
 // dropTemporary removes all references to temporary data.
@@ -222,6 +226,24 @@ func (v *View) HasTempJob(owner UserID, input blobs.Blob, key, recipe string) bo
 		}
 	}
 	return false
+}
+
+// ReplacedBytes returns the size of the parts and results that a request for a temporary conversion would drop: see [tx.cancelReplacedJobs].
+func (v *View) ReplacedBytes(owner UserID, input blobs.Blob, key, recipe string) (bytes int64) {
+	for j := range jobs.Each(v.records, "temporary", tempInputKey(owner, input)) {
+		if !j.isReplacedBy(key, recipe) {
+			continue
+		}
+		if result, kept := v.TempFile(owner, j.Output); kept {
+			bytes += result.Content.Blob.Size
+		}
+		for k := range v.TasksOf(j.ID) {
+			if k.Output != nil && j.State != Failed {
+				bytes += k.Output.Blob.Size
+			}
+		}
+	}
+	return bytes
 }
 
 // TempFile returns the owner's temporary file with the given ID.

@@ -162,3 +162,20 @@ func TestTempJobIsFoundWhileARequestWouldContinueIt(t *testing.T) {
 		t.Error("got a canceled job, want none")
 	}
 }
+
+func TestTempJobWithOtherOptionsFreesThePartsAndTheResult(t *testing.T) {
+	st, job := withTempFile(t), tempJob("j")
+	job.Key, job.Tasks = "k", []NewTask{{ID: "s1", Kind: Segment}, {ID: "join", Kind: Assembly}}
+	freed := func(key, recipe string) int {
+		return int(st.s.View().ReplacedBytes("u1", content("input").Blob, key, recipe))
+	}
+	st.ok(job)
+	st.finishTask("s1", "segment", now)
+	if got, want := [3]int{freed("k", "av1"), freed("k", job.Recipe), freed("elsewhere", "av1")}, [3]int{len("segment")}; got != want {
+		t.Errorf("other options, the same, and another destination: got %v bytes, want %v", got, want)
+	}
+	st.finishTask("join", "the result", now)
+	if got := freed("k", "av1"); got != len("the result") {
+		t.Errorf("got %d bytes, want those of the result", got)
+	}
+}

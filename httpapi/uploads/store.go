@@ -25,7 +25,8 @@ func (s *Server) checkSpace(size int64) error {
 		return nil
 	}
 	if room := s.Room(); uint64(size) > room {
-		return state.Errorf(state.Full, "this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node",
+		return state.Errorf(state.Full,
+			"this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node. Deleted files are freed within minutes",
 			humanize.Bytes(uint64(size)), humanize.Bytes(room))
 	}
 	return nil
@@ -37,7 +38,8 @@ func (s *Server) checkOwnSpace(size int64) error {
 		return nil
 	}
 	if room := s.OwnRoom(); uint64(size) > room {
-		return state.Errorf(state.Full, "this file needs %s of free space on the node that receives it, which has %s: free some, or use another node with --server",
+		return state.Errorf(state.Full, "this file needs %s of free space on the node that receives it, which has %s: free some, or use another node with --server. "+
+			"Deleted files are freed within minutes",
 			humanize.Bytes(uint64(size)), humanize.Bytes(room))
 	}
 	return nil

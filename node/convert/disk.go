@@ -24,15 +24,23 @@ type Demand struct {
 // Peak returns the most that is on the disk at once, if the result is there so many times.
 func (d Demand) Peak(results int64) int64 { return max(d.Before, d.Beside+results*d.Result) }
 
+// less returns the demand on a disk where that many bytes are about to be freed.
+func (d Demand) less(freed int64) Demand {
+	d.Beside, d.Before = d.Beside-freed, max(0, d.Before-freed)
+	return d
+}
+
 // checkSpace refuses a temporary conversion whose result cannot fit.
 func (p *Planner) checkSpace(item *state.Media, d *draft, ask state.Conversion) error {
 	if !ask.Temporary || ask.Estimate || p.cfg.Fits == nil {
 		return nil
 	}
-	if p.cfg.State.View().HasTempJob(cmp.Or(ask.For, item.Owner), item.Content.Blob, ask.Key, d.recipe) { // its parts have taken some of the space
+	v, owner, input := p.cfg.State.View(), cmp.Or(ask.For, item.Owner), item.Content.Blob
+	if v.HasTempJob(owner, input, ask.Key, d.recipe) { // its parts have taken some of the space
 		return nil
 	}
-	return p.cfg.Fits(item.Content.Blob.Ref, p.demand(item, d, d.size().LeastParts()))
+	need := p.demand(item, d, d.size().LeastParts())
+	return p.cfg.Fits(input.Ref, need.less(v.ReplacedBytes(owner, input, ask.Key, d.recipe)))
 }
 
 // readTrackSizes sets d.trackSizes, if the input is so large that they matter.

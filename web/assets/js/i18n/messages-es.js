@@ -100,8 +100,8 @@ export const messages = {
     'ese archivo no está en tu biblioteca, y el temporal se eliminó o ha caducado: vuelve a subirlo',
   'your %s are used up: delete files and empty the trash, or ask an administrator for more':
     'has agotado tus {1}: elimina archivos y vacía la papelera, o pide más a un administrador',
-  'this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node':
-    'este archivo ocupa {1}, pero en la malla solo cabe uno de {2}: elimina archivos y vacía la papelera, o añade un nodo',
+  'this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node. Deleted files are freed within minutes':
+    'este archivo ocupa {1}, pero en la malla solo cabe uno de {2}: elimina archivos y vacía la papelera, o añade un nodo. Lo eliminado se libera en unos minutos',
   'you may have at most %d unfinished uploads at the same time: finish or cancel one':
     'puedes tener como máximo {1} subidas sin terminar: termina o cancela una',
   'there is no such upload: it was finished, was canceled, or expired after a day of inactivity':
