@@ -242,7 +242,7 @@ func staysStill(t *testing.T, h *household) {
 	})
 	h.open(t, "/app/settings", "#home-new")
 	h.road.holdAll("/poster")
-	do(t, h.page, "go home", click(link("library")), present("#shelf-new img"))
+	do(t, h.page, "go home", click(link("library")), present("#shelf-new img"), present("#main .row-arrows")) // which come a frame after their row
 	before := eval[string](t, h.page, places)
 	h.road.release()
 	isTrue(t, h.page, "the pictures come", `[...document.querySelectorAll('#continue img, #shelf-new li:nth-child(-n+2) img')].every((image) => image.naturalWidth > 0)`)
