@@ -4,6 +4,7 @@ import (
 	"context"
 	"sort"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/input"
 	"malla/node/media"
@@ -61,10 +62,18 @@ const maxExtraCopy = 1 << 30
 // With is [input.Source.With] for an item, whose metadata it adds to the spans. The file has one path.
 func (p *Prober) With(ctx context.Context, item *state.Media, want input.Want, use func(*input.File) error) error {
 	want.Unreserved = small
-	return input.Stored(p.cfg.Blobs, item.Content.Blob).With(ctx, p.cfg.Scratch, want, func(f *input.File) error {
+	return input.Stored(p.cfg.Blobs, item.Content.Blob).With(p.reading(ctx, item), p.cfg.Scratch, want, func(f *input.File) error {
 		if _, err := fillOutline(f, item.Content.Blob.Size); err != nil {
 			return err
 		}
 		return use(f)
 	})
+}
+
+// reading returns the context in which to read an item. Otherwise a node would keep what it reads of a temporary file as lasting data.
+func (p *Prober) reading(ctx context.Context, item *state.Media) context.Context {
+	if _, isTemp := p.cfg.State.View().TempFile(item.Owner, item.ID); isTemp || item.Content.Blob.Ref.IsProvisional() {
+		return blobs.Temporary(ctx, true)
+	}
+	return ctx
 }

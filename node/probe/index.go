@@ -152,7 +152,7 @@ func (p *Prober) StoredSegmentIndex(ctx context.Context, item *state.Media) (med
 }
 
 func (p *Prober) readIndex(ctx context.Context, item *state.Media) (media.Index, error) {
-	r, err := p.cfg.Blobs.Open(ctx, item.Content.Index.Ref)
+	r, err := p.cfg.Blobs.Open(p.reading(ctx, item), item.Content.Index.Ref)
 	if err != nil {
 		return media.Index{}, fmt.Errorf("read index: %w", err)
 	}
@@ -165,7 +165,7 @@ func (p *Prober) indexItem(ctx context.Context, item *state.Media) (media.Index,
 	if err := p.CanProbe(); err != nil {
 		return media.Index{}, err
 	}
-	ctx, done := p.watchIndexing(ctx, item.Content.Blob)
+	ctx, done := p.watchIndexing(p.reading(ctx, item), item.Content.Blob)
 	defer done()
 	f, err := p.open(ctx, item.Content.Blob)
 	if err != nil {

@@ -3,7 +3,6 @@ package probe
 import (
 	"context"
 
-	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/input"
 	"malla/node/media"
@@ -18,9 +17,9 @@ func (p *Prober) TrackSizes(ctx context.Context, item *state.Media) map[int]int6
 	blob := item.Content.Blob
 	from := input.Stored(p.cfg.Blobs, blob)
 	if u, _ := p.cfg.State.View().Upload(string(item.ID)); u.Early != nil && blob.Ref.IsProvisional() {
-		ctx, from = blobs.Temporary(ctx, true), input.Arriving(p.cfg.Blobs, p.cfg.Arriving, &u, u.Early.Tail, min(blob.Size/2, maxHead))
+		from = input.Arriving(p.cfg.Blobs, p.cfg.Arriving, &u, u.Early.Tail, min(blob.Size/2, maxHead))
 	}
-	f := from.Unlinked(ctx)
+	f := from.Unlinked(p.reading(ctx, item))
 	defer f.Close()
 	return mediafile.TrackSizes(f, blob.Size)
 }
