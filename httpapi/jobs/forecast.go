@@ -97,7 +97,7 @@ func (f forecast) phase(step string) api.TaskProgress {
 // A pace is how fast one node has recently encoded.
 type pace struct {
 	done, left   float64 // cost of the tasks that it was given
-	cost, frames float64 // per second
+	cost, frames float64 // per second; the cost as if it had no audio to do
 	working      bool
 }
 
@@ -126,9 +126,7 @@ func (f forecast) paces() map[state.NodeID]pace {
 func (f forecast) paceOf(tasks []*state.Task) (p pace) {
 	now, runs, last := f.now.Sub(f.job.StartedAt), make([]period, len(tasks)), time.Duration(0)
 	for i, k := range tasks {
-		if runs[i] = (period{k.AssignedAt.Sub(f.job.StartedAt), now}); k.State == state.Finished {
-			runs[i].to = k.FinishedAt.Sub(f.job.StartedAt)
-		}
+		runs[i] = f.runOf(k)
 		last = max(last, runs[i].to)
 	}
 	since := last - max(shortestWindow, last/4)
@@ -143,9 +141,45 @@ func (f forecast) paceOf(tasks []*state.Task) (p pace) {
 			p.frames += float64(k.To-k.From) * done
 		}
 	}
-	seconds := cmp.Or(covered(runs).Seconds(), math.Inf(1))
-	p.cost, p.frames, p.working = p.cost/seconds, p.frames/seconds, now-last < betweenTasks
+	all := append(f.audioRuns(tasks[0].Node, period{max(0, since), last}), runs...)
+	p.cost *= total(all) / cmp.Or(total(runs), math.Inf(1)) / cmp.Or(covered(all).Seconds(), math.Inf(1))
+	p.frames /= cmp.Or(covered(runs).Seconds(), math.Inf(1))
+	p.working = now-last < betweenTasks
 	return p
+}
+
+// runOf returns when a task that has begun ran, from the start of the job.
+func (f forecast) runOf(k *state.Task) period {
+	end := f.now
+	if k.State == state.Finished {
+		end = k.FinishedAt
+	}
+	return period{k.AssignedAt.Sub(f.job.StartedAt), end.Sub(f.job.StartedAt)}
+}
+
+// competes reports whether a task is for the audio, and takes a slot from the segments. During an upload it mostly waits.
+func (f forecast) competes(k *state.Task) bool {
+	return isAudio(k) && k.Queue() == state.LongQueue && f.upload == nil
+}
+
+// audioRuns returns when such tasks ran on a node, within a period.
+func (f forecast) audioRuns(node state.NodeID, within period) (runs []period) {
+	for _, k := range f.tasks {
+		hasBegun := k.State == state.Assigned || k.State == state.Finished
+		if hasBegun && f.competes(k) && k.Node == node {
+			run := f.runOf(k)
+			runs = append(runs, period{max(run.from, within.from), min(run.to, within.to)})
+		}
+	}
+	return slices.DeleteFunc(runs, func(run period) bool { return run.to <= run.from })
+}
+
+// total returns the seconds of all periods together.
+func total(runs []period) (seconds float64) {
+	for _, run := range runs {
+		seconds += max(0, run.to-run.from).Seconds()
+	}
+	return seconds
 }
 
 // fps returns the frames per second of the nodes that work on the job now.
@@ -235,9 +269,8 @@ func (f forecast) encodingLeft(upload float64) (seconds float64, known bool) {
 		if isEncoding(k) {
 			all, left = all+costOf(k), left+f.costLeft(k)
 		}
-		needsSlot := k.Queue() == state.LongQueue && (k.State == state.Waiting || k.State == state.Blocked)
-		if isAudio(k) && needsSlot && f.upload == nil {
-			audio += costOf(k) // the segments will have to share
+		if f.competes(k) {
+			audio += f.costLeft(k)
 		}
 		if k.Kind == state.Segment {
 			last = f.costLeft(k)

@@ -136,3 +136,16 @@ func TestTimeSavedFavoursTheFastestNode(t *testing.T) {
 		}
 	}
 }
+
+func TestForecastGivesTheSlotOfTheAudioBackToTheSegments(t *testing.T) {
+	audio := ran("a", 0, 100)
+	audio.Kind, audio.Cost = state.Audio, 100
+	tasks := append(slices.Repeat([]*state.Task{waits(state.Segment, 10)}, 10), audio)
+	for at := 0; at < 100; at += 10 {
+		tasks = append(tasks, ran("a", at, at+10))
+	}
+	f := forecast{job: &state.Job{StartedAt: jobStart}, tasks: tasks, now: second(100)}
+	if got := *f.eta(); got != 50 || f.fps() != 10 {
+		t.Errorf("got %v s left at %v fps, want 50 s on two slots, and the 10 fps of one", got, f.fps())
+	}
+}
