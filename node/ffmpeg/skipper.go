@@ -150,39 +150,35 @@ func (s *Skipper) fill(at, n int64) error {
 
 // A skipSpeed compares how fast a parser gets through a file with the system's readahead and without it.
 type skipSpeed struct {
-	with, without float64 // bytes per second of waiting, as last measured; 0: not yet
-
-	// The current measurement.
-	skips  bool
-	passed int64
-	waited time.Duration
+	with, without passage
+	skips         bool          // as the system was last told
+	waited        time.Duration // since bytes were last added
 }
+
+// A passage is how long a parser has waited for so many bytes.
+type passage struct{ bytes, seconds float64 }
 
 // add records bytes that were passed while the system was told that the parser skips, or not.
 func (s *skipSpeed) add(passed int64, skips bool) {
-	const enough = 64 << 20 // bytes; several windows of any readahead
-	if skips != s.skips {   // some of those were fetched the other way
-		s.skips, s.passed, s.waited = skips, 0, 0
-		return
-	}
-	s.passed += passed
-	if s.passed < enough {
-		return
-	}
-	rate := float64(s.passed) / max(s.waited, time.Microsecond).Seconds()
+	p := &s.with
 	if skips {
-		s.without = rate
-	} else {
-		s.with = rate
+		p = &s.without
 	}
-	s.passed, s.waited = 0, 0
+	if skips == s.skips { // otherwise some of them were fetched the other way
+		p.bytes, p.seconds = p.bytes+float64(passed), p.seconds+s.waited.Seconds()
+	}
+	s.skips, s.waited = skips, 0
 }
 
-// favoursSkipping is true unless that is slow, and reading everything is faster or has not been tried.
+// favoursSkipping is true unless that has been slow, and reading everything is faster or has not been tried.
 func (s *skipSpeed) favoursSkipping() bool {
-	const fastEnough = 100e6 // bytes per second: a gigabit line cannot bring all bytes sooner
-	if s.without == 0 || s.without >= fastEnough {
+	const (
+		fastEnough = 100e6    // bytes per second: a gigabit line cannot bring all bytes sooner
+		patience   = 5        // seconds; a busy disk stalls now and then
+		tried      = 64 << 20 // bytes; several windows of any readahead
+	)
+	if s.without.seconds <= s.without.bytes/fastEnough+patience {
 		return true
 	}
-	return s.with != 0 && s.with <= s.without
+	return s.with.bytes >= tried && s.with.bytes/s.with.seconds <= s.without.bytes/s.without.seconds
 }

@@ -9,7 +9,8 @@ import (
 // A farDisk takes simulated time for each request, or for all bytes up to it while it reads ahead.
 type farDisk struct {
 	latency    time.Duration
-	rate       float64 // bytes per second
+	rate       float64       // bytes per second
+	stall      time.Duration // of one request in each gigabyte
 	skips      bool
 	at, passed int64
 }
@@ -23,6 +24,9 @@ func (d *farDisk) ReadAt(p []byte, at int64) (int, error) {
 	if d.skips {
 		bytes, wait = int64(len(p)), d.latency
 	}
+	if (d.at+9.6e8)/1e9 != (end+9.6e8)/1e9 { // the first is after 40 MB
+		wait += d.stall
+	}
 	d.at, d.passed = end, d.passed+bytes
 	<-time.After(wait + time.Duration(float64(bytes)/d.rate*float64(time.Second)))
 	return len(p), nil
@@ -35,6 +39,7 @@ func TestSkipperIsNeverMuchSlowerThanReadingEverything(t *testing.T) {
 		mostBytes float64 // times the file
 	}{
 		"an SSD":            {farDisk{latency: 100 * time.Microsecond, rate: 2e9}, 0.2},
+		"a busy SSD":        {farDisk{latency: 100 * time.Microsecond, rate: 2e9, stall: 2 * time.Second}, 0.2},
 		"gigabit":           {farDisk{latency: 300 * time.Microsecond, rate: 110e6}, 0.2},
 		"Wi-Fi":             {farDisk{latency: 4 * time.Millisecond, rate: 40e6}, 1},
 		"a narrow line":     {farDisk{latency: time.Millisecond, rate: 10e6}, 0.25},
