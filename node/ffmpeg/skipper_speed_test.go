@@ -24,7 +24,8 @@ func (d *farDisk) ReadAt(p []byte, at int64) (int, error) {
 	if d.skips {
 		bytes, wait = int64(len(p)), d.latency
 	}
-	if (d.at+9.6e8)/1e9 != (end+9.6e8)/1e9 { // the first is after 40 MB
+	const stallsAt = 40e6
+	if d.at%1e9 < stallsAt && end%1e9 >= stallsAt {
 		wait += d.stall
 	}
 	d.at, d.passed = end, d.passed+bytes
