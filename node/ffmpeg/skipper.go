@@ -150,13 +150,16 @@ func (s *Skipper) fill(at, n int64) error {
 
 // A skipSpeed compares how fast a parser gets through a file with the system's readahead and without it.
 type skipSpeed struct {
-	with, without passage
+	with, without passage       // since skipping was last fast enough
 	skips         bool          // as the system was last told
 	waited        time.Duration // since bytes were last added
 }
 
 // A passage is how long a parser has waited for so many bytes.
 type passage struct{ bytes, seconds float64 }
+
+// delay returns how many seconds sooner a gigabit line would have brought all bytes.
+func (p passage) delay() float64 { return p.seconds - p.bytes/100e6 }
 
 // add records bytes that were passed while the system was told that the parser skips, or not.
 func (s *skipSpeed) add(passed int64, skips bool) {
@@ -168,16 +171,18 @@ func (s *skipSpeed) add(passed int64, skips bool) {
 		p.bytes, p.seconds = p.bytes+float64(passed), p.seconds+s.waited.Seconds()
 	}
 	s.skips, s.waited = skips, 0
+	if skips && s.without.delay() <= 0 { // a fast start, as from the page cache, says nothing about the rest
+		s.with, s.without = passage{}, passage{}
+	}
 }
 
 // favoursSkipping is true unless that has been slow, and reading everything is faster or has not been tried.
 func (s *skipSpeed) favoursSkipping() bool {
 	const (
-		fastEnough = 100e6    // bytes per second: a gigabit line cannot bring all bytes sooner
-		patience   = 5        // seconds; a busy disk stalls now and then
-		tried      = 64 << 20 // bytes; several windows of any readahead
+		patience = 5        // seconds; a busy disk stalls now and then
+		tried    = 64 << 20 // bytes; several windows of any readahead
 	)
-	if s.without.seconds <= s.without.bytes/fastEnough+patience {
+	if s.without.delay() <= patience {
 		return true
 	}
 	return s.with.bytes >= tried && s.with.bytes/s.with.seconds <= s.without.bytes/s.without.seconds
