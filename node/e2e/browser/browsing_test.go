@@ -151,7 +151,7 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 	direct := browser(t)
 	signIn(t, direct, eval[string](t, page, `location.href`), "ana")
 	do(t, direct, "go back to the list from a page that was opened directly", chromedp.EmulateViewport(390, 844), click("#back"), visible(collection("Tide")), absent("#back"))
-	do(t, page, "search", click(`#tabs [data-tab="search"]`), visible("#library-search:focus"))
+	do(t, page, "search", click(`#tabs [data-tab="home"]`), click("#phone-search"), visible("#library-search:focus"))
 }
 
 func TestUnknownAddressSaysSo(t *testing.T) {

@@ -16,7 +16,7 @@ import { alone, onlyPlays, user } from './state.js';
  * @property {string} [show] in the library
  * @property {string} [part] of the settings
  */
-/** @typedef {'watch' | 'listen' | 'yours' | 'mesh' | 'you' | 'library' | 'everybody'} Group the last three are those of the settings */
+/** @typedef {'convert' | 'watch' | 'listen' | 'yours' | 'mesh' | 'you' | 'library' | 'everybody'} Group the last three are those of the settings */
 
 /** @type {(show: string, icon: string, text?: string) => Page} */
 const inLibrary = (show, icon, text = `show.${show}`) => ({ name: show, show, icon, text });
@@ -25,10 +25,11 @@ const inSettings = (part, icon) => ({ name: part, part, icon, text: 'settings.' 
 
 /** @type {Record<Group, Page[]>} */
 const all = {
+  convert: [{ name: 'conversions', icon: 'convert', text: 'jobs.title' }],
   watch: [inLibrary('films', 'film'), inLibrary('series', 'series'), inLibrary('own', 'camera'), inLibrary('later', 'clock')],
   listen: [inLibrary('albums', 'album'), inLibrary('artists', 'user'), inLibrary('songs', 'music'), inLibrary('books', 'book')],
   yours: [inLibrary('playlists', 'list'), inLibrary('favourites', 'heart'), inLibrary('history', 'history'), inLibrary('folders', 'folder')],
-  mesh: [{ name: 'conversions', icon: 'convert', text: 'jobs.title' }, { name: 'dashboard', icon: 'mesh', text: 'nav.machines' }],
+  mesh: [{ name: 'dashboard', icon: 'mesh', text: 'nav.machines' }],
   you: [
     inSettings('look', 'sun'), inSettings('playing', 'play'), { name: 'device', icon: 'phone', text: 'device.short' },
     inSettings('account', 'user'), inSettings('about', 'info'),
@@ -44,7 +45,8 @@ export const settingsGroups = ['you', 'library', 'everybody'];
 function isOffered({ name }) {
   if (!user.value) return ['look', 'playing', 'about', 'dashboard'].includes(name);
   if (['people', 'server', 'backup'].includes(name)) return user.value.role === 'admin';
-  return !(onlyPlays.value && ['conversions', 'links', 'trash', 'lost', 'storage'].includes(name));
+  const changesFiles = all.convert.some((page) => page.name === name) || ['links', 'trash', 'lost', 'storage'].includes(name);
+  return !(onlyPlays.value && changesFiles);
 }
 
 /** The pages of a group that the current user may see. @param {Group} group */
@@ -59,7 +61,7 @@ export const here = computed(() => {
 /** The group of the current page; undefined for the home and search pages. */
 export const groupHere = computed(() => /** @type {Group[]} */ (Object.keys(all)).find((group) => all[group].some(({ name }) => name === here.value)));
 
-/** Whether the side bar links to Conversions and Machines. Otherwise the settings do. */
+/** Whether the side bar links to Machines. Otherwise the settings do. */
 export const showsMesh = computed(() => Boolean(user.value) && !onlyPlays.value);
 
 export const isInSettings = computed(() => settingsGroups.some((group) => group === groupHere.value) || (groupHere.value === 'mesh' && !showsMesh.value));

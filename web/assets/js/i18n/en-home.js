@@ -2,6 +2,7 @@
 // English texts for the home page, search and navigation.
 
 export default {
+  'nav.convert': 'Convert',
   'nav.watch': 'Watch',
   'nav.listen': 'Listen',
   'nav.yours': 'Yours',

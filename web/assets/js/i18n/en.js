@@ -451,7 +451,7 @@ export default {
   'priority.badge.high': 'High priority',
   'priority.set': 'Priority of {name}: {priority}',
 
-  'jobs.title': 'Conversions',
+  'jobs.title': 'Convert',
   'jobs.filter': 'Status',
   'jobs.refresh': 'Refresh conversions',
   'jobs.all': 'All',

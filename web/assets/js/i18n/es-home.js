@@ -2,6 +2,7 @@
 // Spanish texts for the home page, search and navigation.
 
 export default {
+  'nav.convert': 'Convertir',
   'nav.watch': 'Ver',
   'nav.listen': 'Escuchar',
   'nav.yours': 'Tu biblioteca',

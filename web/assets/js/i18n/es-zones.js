@@ -12,7 +12,7 @@ export default {
   'upload.unsynced': 'De momento, solo en este equipo. Conserva el original.',
   'upload.unsynced.one': '{n} sin sincronizar',
   'upload.unsynced.other': '{n} sin sincronizar',
-  'upload.refused': 'Rechazada. Consulta el motivo en Conversiones.',
+  'upload.refused': 'Rechazada. Consulta el motivo en «Convertir».',
   'sync.uploads.one': '{n} subida solo está en un equipo hasta que se sincronice.',
   'sync.uploads.other': '{n} subidas solo están en un equipo hasta que se sincronicen.',
   'sync.uploads.refused.one': 'Se ha rechazado {n} subida.',

@@ -456,7 +456,7 @@ export default {
   'priority.badge.high': 'Prioridad alta',
   'priority.set': 'Prioridad de {name}: {priority}',
 
-  'jobs.title': 'Conversiones',
+  'jobs.title': 'Convertir',
   'jobs.filter': 'Estado',
   'jobs.refresh': 'Actualizar conversiones',
   'jobs.all': 'Todas',

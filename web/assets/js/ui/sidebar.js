@@ -1,7 +1,8 @@
 // @ts-check
 // Navigation: the sidebar, the bottom tabs on phones, and the links above a page to pages that are not in the sidebar.
 //
-// For tests and scripts: #nav a[href="/app/NAME"], #library-views [data-show=NAME], #work, #tabs [data-tab=NAME], #sections a, #back.
+// For tests and scripts: #nav a[href="/app/NAME"], #library-views [data-show=NAME], #work, #tabs [data-tab=NAME], #sections a, #phone-search,
+// #back.
 
 import { h } from '../../vendor/preact/preact.js';
 import { addressOf, asked, go, isAtFirst, view } from '../router.js';
@@ -62,6 +63,7 @@ export function SideBar() {
   }, icon('settings'), h('span', null, t('settings.title')));
   if (!user.value) return settings;
   return [
+    showsMesh.value && h('div', { key: 'convert', class: 'nav-convert' }, pagesOf('convert').map((page) => h(PageLink, { key: page.name, page }))),
     h('button', {
       key: 'search', class: 'find', type: 'button', id: 'find', title: t('search.title'), 'aria-pressed': here.value === 'search',
       onClick: openSearch,
@@ -78,24 +80,39 @@ export function SideBar() {
   ];
 }
 
+/** Whether phones have a tab for the search. Five tabs fit, so Convert takes its place. */
+const hasSearchTab = () => pagesOf('convert').length === 0;
+
+/** The name of the tab that the current page belongs to. */
+function currentTab() {
+  if (isInSettings.value || groupHere.value === 'mesh') return 'yours';
+  if (here.value === 'search' && !hasSearchTab()) return 'home';
+  return groupHere.value ?? here.value;
+}
+
+/** The tab that leads to the first page of a group, if it has one. @param {Group} group @param {string} image */
+const tabOf = (group, image) => pagesOf(group).slice(0, 1).map((page) => [group, image, t('nav.' + group), linkTo(page).href]);
+
 /** The tabs of phones. */
 export function Tabs() {
   if (!user.value) return null;
-  const group = isInSettings.value || groupHere.value === 'mesh' ? 'yours' : groupHere.value ?? here.value;
+  const current = currentTab();
+  const isWorking = active.value + uploading.value > 0;
   return [
+    ...tabOf('convert', 'convert'),
     ['home', 'home', t('show.home'), addressOf('library')],
-    ['watch', 'film', t('nav.watch'), linkTo(pagesOf('watch')[0]).href],
-    ['listen', 'music', t('nav.listen'), linkTo(pagesOf('listen')[0]).href],
-    ['search', 'search', t('search.title'), addressOf('library', { show: 'search' })],
+    ...tabOf('watch', 'film'),
+    ...tabOf('listen', 'music'),
+    ...(hasSearchTab() ? [['search', 'search', t('search.title'), addressOf('library', { show: 'search' })]] : []),
     ['yours', 'user', t('nav.tab.yours'), addressOf('settings')],
   ].map(([name, image, text, href]) => h('a', {
-    key: name, href, 'data-tab': name, 'aria-current': group === name ? 'page' : undefined, onClick: name === 'search' ? openSearch : undefined,
-  }, icon(image), h('span', null, text), name === 'yours' && active.value + uploading.value > 0 && h('span', { class: 'spinner', 'aria-hidden': 'true' })));
+    key: name, href, 'data-tab': name, 'aria-current': current === name ? 'page' : undefined, onClick: name === 'search' ? openSearch : undefined,
+  }, icon(image), h('span', null, text), name === 'convert' && isWorking && h('span', { class: 'spinner', 'aria-hidden': 'true' })));
 }
 
 /** @param {{page: Page}} props */
 function SettingsLink({ page }) {
-  const count = { trash: trash.total.value, conversions: active.value + uploading.value }[page.name] ?? 0;
+  const count = page.name === 'trash' ? trash.total.value : 0;
   return h('a', linkTo(page), icon(page.icon), h('span', null, t(page.text)), count > 0 && h('span', { class: 'number muted' }, decimal(count)));
 }
 
@@ -112,6 +129,16 @@ const Back = () => h('button', {
   onClick: () => (isAtFirst() ? go(addressOf('library', { show: shown.peek() })) : history.back()),
 }, icon('back'));
 
+/** The way to the search on phones that have no tab for it. @param {{children?: string}} props the label; without one, it is an icon */
+const SearchLink = ({ children }) => h('a', {
+  id: 'phone-search', class: children ? 'phone-search for-phones' : '', href: addressOf('library', { show: 'search' }),
+  'aria-label': t('search.title'), onClick: openSearch,
+}, icon('search'), children);
+
+/** The other pages of a tab. @param {{pages: Page[], children?: import('./components.js').Children}} props */
+const Chips = ({ pages, children }) => h('div', { class: 'chips for-phones' },
+  children, pages.map((page) => h('a', { key: page.name, ...linkTo(page) }, t(page.text))));
+
 /**
  * The settings navigation, beside the current page. On phones it is a separate page, and the other pages of the current tab are linked
  * above the content.
@@ -119,11 +146,14 @@ const Back = () => h('button', {
 export function Sections() {
   const group = groupHere.value;
   const { album, artist, series, film, playlist } = place.value;
-  if (!group || alone.value) return null;
+  if (alone.value) return null;
+  const needsSearch = Boolean(user.value) && !hasSearchTab();
+  if (!group) return here.value === 'home' && needsSearch && h(SearchLink, null, t('search.title'));
+  if (group === 'convert') return pagesOf(group).length > 1 && h(Chips, { pages: pagesOf(group) });
   if (view.value === 'library' && (album || artist || series || film || playlist)) return h(Back, null);
   if (group === 'watch' || group === 'listen') {
     const pages = [...pagesOf(group), ...(group === 'listen' ? pagesOf('yours').slice(0, 1) : [])];
-    return h('div', { class: 'chips for-phones' }, pages.map((page) => h('a', { key: page.name, ...linkTo(page) }, t(page.text))));
+    return h(Chips, { pages }, needsSearch && h(SearchLink, null));
   }
   const isTop = view.value === 'settings' && !asked('part');
   return [
