@@ -29,7 +29,8 @@ export function FilmView({ order }) {
   useEffect(() => samples.start(), [samples]);
   const refusal = order.refusal.value ?? samples.refusal.value;
   const form = { draft, id: 'convert', wrong: refusal?.field };
-  const { tracks = [], options: planned = {} } = samples.plan.value ?? {};
+  const { tracks = [], options: planned = {}, input_seconds: seconds } = samples.plan.value ?? {};
+  const { pictures } = samples;
   const [crf, crop, burn] = ['crf', 'crop', 'burn_subtitles'].map((name) => draft.options.value.find((option) => option.name === name));
   const own = {
     crf: null, from: null, to: null,
@@ -38,7 +39,9 @@ export function FilmView({ order }) {
   };
   return h(OrderForm, { order, refusal, needsButton: true, foot: h(Estimate, { order, samples }) },
     h('div', { class: 'convert-film' },
-      h('div', { class: 'convert-stage' }, h(Comparison, { samples }), h(Timeline, { form, samples }), h(Notes, { samples })),
+      h('div', { class: 'convert-stage' },
+        h(Comparison, { pictures, waiting: t('compare.loading'), remark: samples.refusal.value ? t('compare.refused') : '', instead: labelOfVideo(tracks) }),
+        h(Timeline, { form, pictures, seconds }), h(Notes, { samples })),
       h('div', { class: 'convert-settings' },
         h(PresetField, { order }),
         h(FormatField, { form, kinds: order.kinds }),
@@ -47,6 +50,12 @@ export function FilmView({ order }) {
         h(TrackList, { form, tracks, type: 'subtitle', label: t('convert.group.subtitles') }),
         h('div', { class: 'option-groups' }, h(OptionGroups, { form, own, more: h(PriorityField, { priority: order.priority }) })),
         h(SavePreset, { order }))));
+}
+
+/** The label of the result while there is no sample. @param {Track[]} tracks */
+function labelOfVideo(tracks) {
+  const action = tracks.find((track) => track.type === 'video' && track.action !== 'drop')?.action;
+  return t(!action ? 'compare.noVideo' : action === 'copy' ? 'compare.copied' : 'compare.result');
 }
 
 /** @param {{order: Order}} props */

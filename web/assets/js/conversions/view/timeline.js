@@ -1,5 +1,5 @@
 // @ts-check
-// The timeline of the Convert view. It chooses the frame to compare, and trims the film.
+// The timeline of a comparison. It chooses the frame, and in the Convert view it trims the film.
 //
 // For tests and scripts: #timeline with #timeline-position, #timeline-from and #timeline-to (range inputs), and #convert-option-from and -to.
 
@@ -8,7 +8,7 @@ import { clock } from '../../format.js';
 import { optionText } from '../formats.js';
 import { t } from '../../i18n.js';
 import { attributesOf } from '../options.js';
-import { thumbnailCount } from './samples.js';
+import { thumbnailCount } from './pictures.js';
 
 /** @typedef {{currentTarget: HTMLInputElement}} Input */
 
@@ -21,42 +21,43 @@ function timeText(seconds) {
   return clock(tenths / 10) + (tenths % 10 ? `.${tenths % 10}` : '');
 }
 
-/** @param {{form: import('../options.js').Form, samples: import('./samples.js').Samples}} props */
-export function Timeline({ form, samples }) {
-  const { draft } = form;
-  const length = Math.floor((samples.plan.value?.input_seconds ?? 0) * 10) / 10;
-  const ends = { from: secondsIn(draft.values.value.from) || 0, to: secondsIn(draft.values.value.to) || length };
-  const position = samples.position.value ?? samples.preview.value?.at_seconds ?? 0;
-  const share = (/** @type {number} */ seconds) => `${Math.min(100, (100 * seconds) / (length || 1))}%`;
+/** @param {{name: string, value: number, length: number, set: (seconds: number) => void}} props */
+const Handle = ({ name, value, length, set }) => h('input', {
+  type: 'range', id: `timeline-${name}`, min: 0, max: length, step: 0.1, value, disabled: !length,
+  'aria-label': t('timeline.' + name), 'aria-valuetext': timeText(value), onInput: (/** @type {Input} */ event) => set(Number(event.currentTarget.value)),
+  onKeyDown: (/** @type {KeyboardEvent} */ event) => { // a tenth of a second would take too many presses
+    const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (!way || event.shiftKey) return;
+    event.preventDefault();
+    set(Math.min(Math.max(value + way * Math.max(1, Math.round(length / 200)), 0), length));
+  },
+});
 
-  /** @type {(name: string, label: string, value: number, set: (seconds: number) => void) => import('../../ui/components.js').Children} */
-  const handle = (name, label, value, set) => h('input', {
-    type: 'range', id: `timeline-${name}`, min: 0, max: length, step: 0.1, value, disabled: !length, 'aria-label': label, 'aria-valuetext': timeText(value),
-    onInput: (/** @type {Input} */ event) => set(Number(event.currentTarget.value)),
-    onKeyDown: (/** @type {KeyboardEvent} */ event) => { // a tenth of a second would take too many presses
-      const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-      if (!way || event.shiftKey) return;
-      event.preventDefault();
-      set(Math.min(Math.max(value + way * Math.max(1, Math.round(length / 200)), 0), length));
+/** @param {{pictures: import('./pictures.js').Pictures<any>, seconds?: number, form?: import('../options.js').Form}} props form: has the trim */
+export function Timeline({ pictures, seconds = 0, form }) {
+  const length = Math.floor(seconds * 10) / 10;
+  const values = form?.draft.values.value ?? {};
+  const ends = { from: secondsIn(values.from) || 0, to: secondsIn(values.to) || length };
+  const position = pictures.at.value;
+  const share = (/** @type {number} */ at) => `${Math.min(100, (100 * at) / (length || 1))}%`;
+
+  const trim = (/** @type {'from' | 'to'} */ name) => form && h(Handle, {
+    name, length, value: ends[name],
+    set(wanted) {
+      const at = name === 'from' ? Math.max(0, Math.min(wanted, ends.to - 0.1)) : Math.max(wanted, ends.from + 0.1);
+      form.draft.set({ [name]: at === (name === 'from' ? 0 : length) ? '' : timeText(at) });
+      pictures.position.value = at;
     },
   });
-  /** @type {(name: 'from' | 'to') => (seconds: number) => void} */
-  const trim = (name) => (seconds) => {
-    const at = name === 'from' ? Math.max(0, Math.min(seconds, ends.to - 0.1)) : Math.max(seconds, ends.from + 0.1);
-    draft.set({ [name]: at === (name === 'from' ? 0 : length) ? '' : timeText(at) });
-    samples.position.value = at;
-  };
-  const field = (/** @type {'from' | 'to'} */ name) => h('label', null, optionText(name), h('input', {
-    ...attributesOf(form, name), class: 'input compact number', value: draft.values.value[name] ?? '', autocomplete: 'off',
-    placeholder: clock(name === 'from' ? 0 : length), onInput: (/** @type {Input} */ event) => draft.set({ [name]: event.currentTarget.value }),
+  const field = (/** @type {'from' | 'to'} */ name) => form && h('label', null, optionText(name), h('input', {
+    ...attributesOf(form, name), class: 'input compact number', value: values[name] ?? '', autocomplete: 'off',
+    placeholder: clock(name === 'from' ? 0 : length), onInput: (/** @type {Input} */ event) => form.draft.set({ [name]: event.currentTarget.value }),
   }));
   return h('div', { id: 'timeline', class: 'timeline' },
     h('div', { class: 'timeline-strip', style: { '--from': share(ends.from), '--to': share(ends.to) } },
       h('div', { class: 'timeline-pictures' }, Array.from({ length: thumbnailCount }, (_, n) =>
-        (samples.thumbnails.value[n] ? h('img', { key: n, src: samples.thumbnails.value[n], alt: '' }) : h('span', { key: n })))),
-      handle('position', t('timeline.position'), position, (seconds) => { samples.position.value = seconds; }),
-      handle('from', t('timeline.from'), ends.from, trim('from')),
-      handle('to', t('timeline.to'), ends.to, trim('to'))),
+        (pictures.thumbnails.value[n] ? h('img', { key: n, src: pictures.thumbnails.value[n], alt: '' }) : h('span', { key: n })))),
+      h(Handle, { name: 'position', value: position, length, set: (at) => { pictures.position.value = at; } }), trim('from'), trim('to')),
     h('div', { class: 'timeline-times' },
       field('from'), h('span', { class: 'number muted' }, length > 0 && `${clock(position)} / ${clock(length)}`), field('to')));
 }
