@@ -71,7 +71,7 @@ func TestRights(t *testing.T) {
 		"PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned,
 		"PUT /artists/:id/taste": owned, "PUT /series/:id/taste": owned, "GET /preferences": users,
 		"PATCH /preferences": users, "POST /media/:ref/grants": owned,
-		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users,
+		"GET /home": users, "GET /sections": users, "GET /search": users, "GET /search/text": users, "GET /albums": users,
 		"POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users,
 		"PATCH /series/:id": owned, "GET /archive": owned, "POST /archive": owned,
 		"GET /folders/*path": owned, "POST /folders/*path": users, "PATCH /folders/*path": owned, "DELETE /folders/*path": owned,

@@ -197,6 +197,11 @@ type Home struct {
 	Shelves []HomeShelf `json:"shelves"` // empty rows are omitted
 }
 
+// SectionList is the response of GET /sections.
+type SectionList struct {
+	Sections []string `json:"sections"` // the names of those that have content
+}
+
 // HomeShelf is a row of the home page, or the results of one type.
 type HomeShelf struct {
 	Name  string     `json:"name"`

@@ -197,3 +197,32 @@ func BenchmarkHome(b *testing.B) {
 		r.Do(apitest.Request{Method: "GET", Path: "/home", As: "ana"}).Want(200)
 	}
 }
+
+func TestSectionsAreThoseWithContent(t *testing.T) {
+	r := apitest.New(t)
+	r.Upgrade()
+	is := func(who, what, want string) {
+		t.Helper()
+		list := apitest.Read[api.SectionList](r.Do(apitest.Request{Method: "GET", Path: "/sections", As: who}).Want(200))
+		if got := strings.Join(list.Sections, " "); got != want {
+			t.Errorf("%s: got %q, want %q", what, got, want)
+		}
+	}
+	is("ana", "an empty library", "")
+	r.Do(apitest.Request{Method: "POST", Path: "/folders/Empty", As: "ana"}).Want(200)
+	is("ana", "an empty folder", "folders")
+	addSong(r, "ana", "1.m4b", "A Long Story")
+	is("ana", "an audiobook is no music", "books folders")
+	addSong(r, "ana", "1.mp3", "Blue Hour")
+	r.PutAt("ana", "Series/Dark/S01E01.mp4", "an episode")
+	is("ana", "an episode is no film", "series albums artists songs books folders")
+
+	r.PutAt("ana", "Films/Heat (1995).mp4", "a film")
+	r.PutAt("ana", "IMG_0001.mp4", "a home video")
+	const film = "Heat%20(1995).mp4"
+	r.Do(apitest.Request{Method: "PUT", Path: "/media/" + film + "/taste", As: "ana", Body: api.TasteChange{Favourite: new(true), Later: new(true)}}).Want(200)
+	r.Do(apitest.Request{Method: "PUT", Path: "/media/S01E01.mp4/position", As: "ana", Body: map[string]bool{"seen": true}}).Want(200)
+	r.Do(apitest.Request{Method: "POST", Path: "/playlists", As: "ana", Body: map[string]string{"name": "Mix"}}).Want(201)
+	is("ana", "everything", "films series own later albums artists songs books playlists favourites history folders")
+	is("eva", "somebody else", "")
+}

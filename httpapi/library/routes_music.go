@@ -53,6 +53,20 @@ func (s *Server) musicRoutes() endpoint.Group {
 		},
 		{
 			Method: "GET",
+			Path:   "/sections",
+			Right:  auth.User,
+			Scope:  auth.Read,
+			Handle: s.handle(call.listSections),
+			Doc: doc{
+				ID:   "listSections",
+				Text: "List the sections of the library that have content",
+				More: "They are `films`, `series`, `own` (home videos), `later`, `albums`, `artists`, `songs`, `books`, `playlists`, " +
+					"`favourites`, `history` and `folders`. The page leaves the others out of its navigation.",
+				Gives: api.SectionList{},
+			},
+		},
+		{
+			Method: "GET",
 			Path:   "/search",
 			Right:  auth.User,
 			Scope:  auth.Read,

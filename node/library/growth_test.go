@@ -33,6 +33,7 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 	media := func(q Query) func() { return func() { n.must(errorOnly(ana.Media(q))) } }
 	requests := map[string]func(){
 		"home":                            func() { ana.Home() },
+		"sections":                        func() { ana.Sections() },
 		"series":                          func() { _, _, _ = ana.Series(Query{Limit: 10}) },
 		"one series":                      media(Query{Series: series[0].ID}),
 		"films":                           media(Query{Shelf: "film", Limit: 10}),

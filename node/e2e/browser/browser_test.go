@@ -237,13 +237,21 @@ func shelf(name string) chromedp.CSS {
 	return chromedp.CSS(fmt.Sprintf(`#library-views [data-show=%q]`, name))
 }
 
+// anyShelf opens a view of the library that may be empty, and is then listed under More.
+func anyShelf(name string) chromedp.Action[chromedp.Void] {
+	listed := awaitElement(shelf(name), `el !== null || (document.querySelector('#nav-more[aria-expanded="false"]')?.click(), false)`)
+	return chromedp.Steps(listed, click(shelf(name)))
+}
+
 // to opens a page to which no link leads from everywhere.
 func to(name string) chromedp.Action[chromedp.Void] {
+	if name == "everything" {
+		return chromedp.Steps(anyShelf("folders"), click(`.folder-head [data-show="everything"]`))
+	}
 	way := map[string][2]chromedp.CSS{
-		"everything": {shelf("folders"), `.folder-head [data-show="everything"]`},
-		"recent":     {link("library"), `#home [href$="show=recent"]`},
-		"trash":      {link("settings"), `#sections [data-show="trash"]`},
-		"links":      {link("settings"), `#sections [data-show="links"]`},
+		"recent": {link("library"), `#home [href$="show=recent"]`},
+		"trash":  {link("settings"), `#sections [data-show="trash"]`},
+		"links":  {link("settings"), `#sections [data-show="links"]`},
 	}[name]
 	if slices.Contains([]string{"look", "playing", "account", "about", "storage", "server", "backup"}, name) {
 		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [data-part=%q]`, name))}

@@ -166,7 +166,7 @@ func TestUnknownAddressSaysSo(t *testing.T) {
 }
 
 // outsideSidebar lists the links and buttons of the side bar that are not completely in it and in the window, or whose text is cut off.
-const outsideSidebar = `[...document.querySelectorAll('.header :is(a, .button, #logout)')].filter((el) => {
+const outsideSidebar = `[...document.querySelectorAll('.header :is(a, .button, #nav-more, #logout)')].filter((el) => {
 	const [box, bar] = [el, el.closest('#library-views, .header')].map((one) => one.getBoundingClientRect());
 	return el.checkVisibility() && (box.bottom > Math.min(innerHeight, bar.bottom) + 1 || box.right > bar.right || el.scrollWidth > el.clientWidth + 1);
 }).map((el) => el.title || el.textContent).join()`
@@ -174,6 +174,7 @@ const outsideSidebar = `[...document.querySelectorAll('.header :is(a, .button, #
 func TestSidebarFitsSmallWindowsInBothLanguages(t *testing.T) {
 	suite.Long(t)
 	_, page, _ := signedIn(t)
+	do(t, page, "list every section", click("#nav-more"), visible(shelf("books")))
 	for _, language := range []string{"en", "es"} {
 		do(t, page, "choose "+language, to("look"), click(chromedp.CSS(`[data-choice="`+language+`"]`)), present(chromedp.CSS(`html[lang="`+language+`"]`)))
 		for _, size := range [][2]int64{{1366, 650}, {1280, 720}, {1366, 768}, {1440, 900}, {1024, 700}} {

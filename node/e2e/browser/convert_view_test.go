@@ -54,7 +54,7 @@ func TestConvertViewFromSetupToDownloadInOneTab(t *testing.T) {
 	first := m.Node(0)
 	setup, _ := first.SetupURL()
 	createAccount(t, page, setup, "root", "correct horse")
-	do(t, page, "finish the setup", visible("#guide-folder"))
+	do(t, page, "finish the setup", visible("#convert-pick"))
 	for range 2 {
 		m.Add(func(_ int, cfg *node.Config) { cfg.FFmpeg = fast })
 	}

@@ -59,6 +59,7 @@ func TestGuideLeadsToAPlayingFilmAndAGuestInFewClicks(t *testing.T) {
 	e2e.WriteOld(t, filepath.Join(top, "mnt", "nas", "media", "Music", "dusk.wav"), tune("Dusk", "Tide", "Blue Hour", "1"))
 	setup, _ := nd.SetupURL()
 	createAccount(t, page, setup, "root", "correct horse")
+	do(t, page, "skip converting", click("#guide-next"))
 	do(t, page, "add a folder that is three levels down", click("#guide-folder"), visible(directory("/")), visible("#sheet-dir:focus"), chromedp.KeyEvent(top),
 		visible(chromedp.CSS(fmt.Sprintf(`#directories[data-path=%q]`, top))), click(directory("mnt")), click(directory("nas")), click(directory("media")), visible(directory("Films")),
 		click(confirm), hidden("#sheet"))

@@ -37,6 +37,7 @@ var catalogRequests = []struct {
 	limit      float64
 }{
 	{"Home", "/home", listLimit},
+	{"sections with content", "/sections", listLimit},
 	{"50 films", "/media?shelf=film&limit=50", listLimit},
 	{"50 films, newest first", "/media?shelf=film&limit=50&sort=-created", listLimit},
 	{"50 films of a genre", "/media?shelf=film&limit=50&sort=-created&genre=Drama", listLimit},

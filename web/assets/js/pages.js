@@ -6,6 +6,7 @@
 import { computed } from '../vendor/preact/signals.js';
 import { addressOf, asked, view } from './router.js';
 import { shown } from './library/libraryroute.js';
+import { hasContent } from './library/sections.js';
 import { alone, onlyPlays, user } from './state.js';
 
 /**
@@ -57,6 +58,9 @@ export const here = computed(() => {
   if (view.value !== 'settings') return view.value === 'library' ? shown.value : view.value;
   return settingsGroups.flatMap(pagesOf).find(({ part }) => part && part === asked('part'))?.name ?? 'look';
 });
+
+/** The pages of a group without the empty sections of the library. The current page stays. @param {Group} group */
+export const filledPagesOf = (group) => pagesOf(group).filter(({ name, show }) => !show || hasContent(show) || name === here.value);
 
 /** The group of the current page; undefined for the home and search pages. */
 export const groupHere = computed(() => /** @type {Group[]} */ (Object.keys(all)).find((group) => all[group].some(({ name }) => name === here.value)));

@@ -45,6 +45,7 @@ import { applyMeshEvent, startQuorum } from './quorum.js';
 import './player/plays.js';
 import { changed, gone } from './player/queue.js';
 import './player/savedqueue.js';
+import { revealSectionOf } from './library/sections.js';
 import { signedIn, signedOut, startSession } from './session.js';
 import { openShare, startShare } from './sharing/share.js';
 import './player/shortcuts.js';
@@ -113,6 +114,7 @@ async function begin({ role }) {
     if (name === 'job') applyJobEvent(data);
     if (name === 'queue') applyQueueEvent(data);
     if (name === 'media') applyMediaEvent(data);
+    if (name === 'media') revealSectionOf(data);
     if (name === 'folders') refreshFolders();
     if (name === 'shared') refreshShared();
     if (name === 'media' && data.size !== undefined) changed(data);

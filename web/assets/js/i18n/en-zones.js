@@ -12,7 +12,7 @@ export default {
   'upload.unsynced': 'Only on this machine so far. Keep the original.',
   'upload.unsynced.one': '{n} not synced',
   'upload.unsynced.other': '{n} not synced',
-  'upload.refused': 'Refused. See why under Conversions.',
+  'upload.refused': 'Refused. See why under Convert.',
   'sync.uploads.one': '{n} upload is only on one machine until it syncs.',
   'sync.uploads.other': '{n} uploads are only on one machine until they sync.',
   'sync.uploads.refused.one': '{n} upload was refused.',

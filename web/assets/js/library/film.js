@@ -1,13 +1,13 @@
 // @ts-check
 // The page of a film: description, scenes, playback method, cast and crew, its collection, and similar films.
 //
-// For tests and scripts: #collection [data-action=play|restart|share|later|more], #scenes button, #in-collection, #similar,
+// For tests and scripts: #collection [data-action=play|restart|convert|share|later|more], #scenes button, #in-collection, #similar,
 // #film-problem.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { useSignal } from '../../vendor/preact/signals.js';
-import { offersFor, playAt, playFrom, versionActions } from './actions.js';
+import { convertAll, offersFor, playAt, playFrom, versionActions } from './actions.js';
 import { addressOf } from '../router.js';
 import { textPart } from '../player/segments.js';
 import { ExternalIds } from './externalids.js';
@@ -56,6 +56,7 @@ export function FilmPage({ id, file }) {
       h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([film], 0) },
         position ? `${t('home.continue')} · ${t('begun.left', { span: minutes(film.duration - position) })}` : t('audio.play')),
       position ? h(Button, { icon: 'previous', action: 'restart', label: t('play.fromStart'), run: () => playFrom(film, 0) }) : null,
+      !onlyPlays.value && h(Button, { icon: 'convert', action: 'convert', run: () => convertAll([film]) }, t('action.convert')),
       !film.owner && !onlyPlays.value && h(Button, { icon: 'share', action: 'share', run: () => openShare(film) }, t('film.share')),
       h(Button, {
         icon: later ? 'check' : 'clock', action: 'later', label: t('show.later'), pressed: Boolean(later),

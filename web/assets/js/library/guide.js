@@ -1,8 +1,8 @@
 // @ts-check
-// The guided start on Home, for administrators: add media, invite people, add a machine. Every step can be skipped.
+// The guided start on Home, for administrators: convert a file, add media, invite people, add a machine. Every step can be skipped.
 //
-// For tests and scripts: #guide[data-step=media|people|machine] [data-step=NAME], #guide-folder, #guide-library #guide-people #guide-signup
-// #guide-invite #guide-link, #guide-next, #guide-close.
+// For tests and scripts: #guide[data-step=convert|media|people|machine] [data-step=NAME], #guide-folder, #guide-library #guide-people
+// #guide-signup #guide-invite #guide-link, #guide-next, #guide-close.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -20,9 +20,11 @@ import { remember, remembered } from '../prefs.js';
 import { addressOf, go } from '../router.js';
 import { setUp } from '../session.js';
 import { addSource } from '../settings/sources.js';
-import { uploading, user } from '../state.js';
+import { user } from '../state.js';
+import { ConvertDropZone } from '../uploads/convertfile.js';
+import { queued } from '../uploads/uploads.js';
 
-const steps = ['media', 'people', 'machine'];
+const steps = ['convert', 'media', 'people', 'machine'];
 const crowds = ['1', '2', '5', '10', '30', '100']; // people that a link can be for
 const signups = ['open', 'approval', 'invite'];
 
@@ -48,14 +50,14 @@ export function openGuide() {
 }
 setUp.on(() => show(steps[0]));
 
-function Media() {
-  const isUploading = uploading.value > 0;
-  const wasUploading = useSignal(isUploading);
-  useEffect(() => { if (isUploading && !wasUploading.peek()) next(); }, [isUploading]);
-  return h('div', { class: 'guide-actions' },
-    h(Button, { id: 'guide-folder', icon: 'node', class: 'primary', run: () => addSource(next) }, t('guide.folder')),
-    h(FileButton, { input: 'file-input', icon: 'upload' }, t('guide.upload')));
-}
+// An upload completes the step that asks for it.
+queued.on((/** @type {{temporary: boolean}[]} */ uploads) => {
+  if (uploads.some(({ temporary }) => step.peek() === (temporary ? 'convert' : 'media'))) next();
+});
+
+const Media = () => h('div', { class: 'guide-actions' },
+  h(Button, { id: 'guide-folder', icon: 'node', class: 'primary', run: () => addSource(next) }, t('guide.folder')),
+  h(FileButton, { input: 'file-input', icon: 'upload' }, t('guide.upload')));
 
 function People() {
   const [people, signup, failure] = [useSignal('5'), useSignal(''), useSignal('')];
@@ -100,7 +102,7 @@ function People() {
 const Machine = () => h('div', { class: 'guide-actions' }, h(AddMachineButton, { look: 'primary' }));
 
 /** @type {Record<string, () => import('../ui/components.js').Children>} */
-const bodies = { media: Media, people: People, machine: Machine };
+const bodies = { convert: ConvertDropZone, media: Media, people: People, machine: Machine };
 
 /** The card with the steps. */
 export function Guide() {

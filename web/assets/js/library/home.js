@@ -21,6 +21,7 @@ import { now } from '../player/queue.js';
 import { ShelfRow } from './shelf.js';
 import { addSource } from '../settings/sources.js';
 import { onlyPlays, user } from '../state.js';
+import { ConvertFileButton } from '../uploads/convertfile.js';
 import { Failed, Skeleton } from '../ui/placeholders.js';
 
 /** @typedef {import('../media.js').Item} Item */
@@ -125,11 +126,12 @@ function Shelf({ name, cards }) {
 
 /** The welcome message for an empty library. */
 const Welcome = () => h('div', { class: 'welcome', id: 'home-empty' },
-  h('span', { class: 'welcome-icons', 'aria-hidden': 'true' }, icon('album'), icon('film'), icon('music')),
+  h('span', { class: 'welcome-icons', 'aria-hidden': 'true' }, icon('film'), icon('convert'), icon('music')),
   h('h2', null, t(onlyPlays.value ? 'home.emptyForViewers' : 'home.empty')),
   h('p', { class: 'muted' }, t(onlyPlays.value ? 'home.emptyForViewersHint' : 'home.emptyHint')),
   !onlyPlays.value && h('div', { class: 'welcome-actions' },
-    h(FileButton, { input: 'file-input', icon: 'upload', class: 'primary' }, t('upload.choose')),
+    h(ConvertFileButton, { icon: 'convert' }, t('guide.step.convert')),
+    h(FileButton, { input: 'file-input', icon: 'upload' }, t('upload.choose')),
     h(FileButton, { input: 'folder-input', icon: 'folder' }, t('upload.folder')),
     user.value?.role === 'admin' && h(Button, { id: 'home-source', icon: 'node', run: addSource }, t('guide.folder'))));
 

@@ -4,7 +4,7 @@
 import { useLayoutEffect, useRef } from '../../vendor/preact/hooks.js';
 import { batch, effect, signal } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
-import { calm } from '../channel.js';
+import { calm, channel } from '../channel.js';
 import { mediaGone } from '../media.js';
 import { changed, current, isLong, paused } from '../player/queue.js';
 import { folded, search } from './search.js';
@@ -38,6 +38,9 @@ import { List } from '../store.js';
  *   match?: string}} Description
  */
 /** @typedef {Record<string, string>} Question the query parameters of a list; '' counts as unset */
+
+/** Emitted when lists are refetched because the library has changed. */
+export const outdated = channel();
 
 const most = 12; // lists to cache
 const firstPart = 100; // entries: enough to fill a screen
@@ -236,6 +239,7 @@ function fitting(question, isThere) {
 
 /** Refetches the visible lists and drops the others. Used when events may have been missed. */
 export function refresh() {
+  outdated.emit();
   return Promise.all([...entries].map(([key, { users, list }]) => {
     if (users > 0) return list.load();
     return entries.delete(key);
@@ -420,6 +424,7 @@ export const refreshPlaylists = () => reload(({ path }) => path.startsWith('play
  * @param {(kept: Kept) => boolean} which
  */
 function reload(which) {
+  outdated.emit();
   for (const [key, kept] of entries) {
     if (!which(kept)) continue;
     if (kept.users > 0) kept.list.load();

@@ -1,16 +1,17 @@
 // @ts-check
 // Navigation: the sidebar, the bottom tabs on phones, and the links above a page to pages that are not in the sidebar.
 //
-// For tests and scripts: #nav a[href="/app/NAME"], #library-views [data-show=NAME], #work, #tabs [data-tab=NAME], #sections a, #phone-search,
-// #back.
+// For tests and scripts: #nav a[href="/app/NAME"], #library-views [data-show=NAME], #nav-more, #work, #tabs [data-tab=NAME], #sections a,
+// #phone-search, #back.
 
 import { h } from '../../vendor/preact/preact.js';
+import { signal } from '../../vendor/preact/signals.js';
 import { addressOf, asked, go, isAtFirst, view } from '../router.js';
 import { decimal, percent } from '../format.js';
 import { t, tn } from '../i18n.js';
 import { active, jobs } from '../conversions/jobs.js';
 import { allOf, useMedia } from '../library/lists.js';
-import { groupHere, here, isInSettings, linkTo, pagesOf, settingsGroups, showsMesh } from '../pages.js';
+import { filledPagesOf, groupHere, here, isInSettings, linkTo, pagesOf, settingsGroups, showsMesh } from '../pages.js';
 import { icon } from './components.js';
 import { FileButton } from './filebutton.js';
 import { place, shown } from '../library/libraryroute.js';
@@ -53,6 +54,26 @@ function Work() {
     h('span', { class: 'spinner', 'aria-hidden': 'true' }));
 }
 
+/** @type {Group[]} */
+const libraryGroups = ['watch', 'listen', 'yours'];
+const showsEmpty = signal(false); // sections of the library
+
+/** The sections of the library that have content, and a button for the others. */
+function LibraryViews() {
+  const hasEmpty = libraryGroups.some((group) => filledPagesOf(group).length < pagesOf(group).length);
+  const listed = showsEmpty.value ? pagesOf : filledPagesOf;
+  const more = t(showsEmpty.value ? 'nav.less' : 'nav.more');
+  return h('div', { id: 'library-views' },
+    libraryGroups.map((group) => listed(group).length > 0 && [
+      h('h2', { key: group }, t('nav.' + group)),
+      listed(group).map((page) => h(PageLink, { key: page.name, page })),
+    ]),
+    hasEmpty && h('button', {
+      id: 'nav-more', class: 'nav-more', type: 'button', title: more, 'aria-expanded': showsEmpty.value,
+      onClick: () => { showsEmpty.value = !showsEmpty.peek(); },
+    }, icon('chevron'), h('span', null, more)));
+}
+
 /** The links of the side bar. */
 export function SideBar() {
   if (alone.value) return h('a', { href: addressOf('device'), 'aria-current': view.value === 'device' ? 'page' : undefined, title: t('device.short') },
@@ -71,10 +92,7 @@ export function SideBar() {
       h('span', null, t('search.title')), h('kbd', { 'aria-hidden': 'true' }, '/')),
     h('a', { key: 'home', href: addressOf('library'), 'aria-current': here.value === 'home' ? 'page' : undefined, title: t('show.home') },
       icon('home'), h('span', null, t('show.home'))),
-    h('div', { key: 'library', id: 'library-views' }, /** @type {Group[]} */ (['watch', 'listen', 'yours']).map((group) => [
-      h('h2', { key: group }, t('nav.' + group)),
-      pagesOf(group).map((page) => h(PageLink, { key: page.name, page })),
-    ])),
+    h(LibraryViews, { key: 'library' }),
     showsMesh.value && pagesOf('mesh').map((page) => h(PageLink, { key: page.name, page })),
     settings,
   ];
@@ -91,7 +109,7 @@ function currentTab() {
 }
 
 /** The tab that leads to the first page of a group, if it has one. @param {Group} group @param {string} image */
-const tabOf = (group, image) => pagesOf(group).slice(0, 1).map((page) => [group, image, t('nav.' + group), linkTo(page).href]);
+const tabOf = (group, image) => filledPagesOf(group).slice(0, 1).map((page) => [group, image, t('nav.' + group), linkTo(page).href]);
 
 /** The tabs of phones. */
 export function Tabs() {
@@ -152,7 +170,7 @@ export function Sections() {
   if (group === 'convert') return pagesOf(group).length > 1 && h(Chips, { pages: pagesOf(group) });
   if (view.value === 'library' && (album || artist || series || film || playlist)) return h(Back, null);
   if (group === 'watch' || group === 'listen') {
-    const pages = [...pagesOf(group), ...(group === 'listen' ? pagesOf('yours').slice(0, 1) : [])];
+    const pages = [...filledPagesOf(group), ...(group === 'listen' ? filledPagesOf('yours').filter(({ name }) => name === 'playlists') : [])];
     return h(Chips, { pages }, needsSearch && h(SearchLink, null));
   }
   const isTop = view.value === 'settings' && !asked('part');

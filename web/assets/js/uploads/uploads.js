@@ -10,7 +10,7 @@ import { h } from '../../vendor/preact/preact.js';
 import { batch, computed, effect, signal, untracked } from '../../vendor/preact/signals.js';
 import * as api from '../api.js';
 import { channel } from '../channel.js';
-import { byId } from '../ui/dom.js';
+import { byId, setText } from '../ui/dom.js';
 import { filesOf, isMedia, isPlaylist, skippedByName } from './localfiles.js';
 import { bytes, percent, span } from '../format.js';
 import { known, learn } from '../conversions/formats.js';
@@ -187,12 +187,17 @@ async function findUnfinished() {
 /** Whether files that are added now are only for converting. */
 const addsTemporary = () => view.value === 'conversions';
 
+/** Opens the Conversions view with files, which become temporary files. @param {(File | DataTransferItem)[]} chosen */
+export function addForConverting(chosen) {
+  if (view.peek() !== 'conversions') go(addressOf('conversions'));
+  return add(chosen, true);
+}
+
 /**
  * Queues files for upload, and reports the ones that are skipped.
  * @param {(File | DataTransferItem)[]} chosen
  */
-async function add(chosen) {
-  const temporary = addsTemporary();
+async function add(chosen, temporary = addsTemporary()) {
   if (temporary && asked('part')) go(addressOf('conversions')); // the other parts do not show the files
   /** @type {import('./skipped.js').Skipped[]} */
   const skipped = [];
@@ -414,11 +419,13 @@ function speed({ marks: [first, ...more] }) {
   return last && last.at - first.at > 300 ? ((last.sent - first.sent) * 1000) / (last.at - first.at) : 0;
 }
 
+/** The accept attribute of a file input. Browsers have no MIME type, or a wrong one, for many extensions. */
+export const acceptedTypes = () => ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
+
 /** The buttons for uploading files or a whole folder. */
 export function ChooseFiles() {
   if (!user.value || onlyPlays.value) return null;
-  // Browsers have no MIME type, or a wrong one, for many of these.
-  const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
+  const accept = acceptedTypes();
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
     const files = [...(input.files ?? [])];
     if (askedFor) resume(files, askedFor);
@@ -527,7 +534,11 @@ function statusText(upload) {
 // wireDrop accepts files and folders dropped anywhere on the page, if the user may upload.
 function wireDrop() {
   const over = signal(0); // elements that are entered and not left
-  effect(() => { byId('drop-veil').hidden = over.value <= 0; });
+  const converts = () => addsTemporary() || Boolean(document.querySelector('[data-drop=convert]')?.getClientRects().length);
+  effect(() => {
+    byId('drop-veil').hidden = over.value <= 0;
+    if (over.value > 0) setText(byId('drop-text'), t(converts() ? 'guide.release' : 'upload.release'));
+  });
   const wanted = (/** @type {DragEvent} */ { dataTransfer }) => user.peek() !== null && !onlyPlays.peek() && Boolean(dataTransfer?.types.includes('Files'));
   addEventListener('dragenter', (event) => { if (wanted(event)) { event.preventDefault(); over.value += 1; } });
   addEventListener('dragover', (event) => { if (wanted(event)) event.preventDefault(); });
@@ -536,6 +547,8 @@ function wireDrop() {
     over.value = 0;
     if (!wanted(event)) return;
     event.preventDefault();
-    add([...(event.dataTransfer?.items ?? [])]);
+    const dropped = [...(event.dataTransfer?.items ?? [])];
+    if (converts()) addForConverting(dropped);
+    else add(dropped);
   });
 }
