@@ -231,7 +231,7 @@ var allProtocols = map[string]string{
 	"rest": "apps", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
 	"oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
-	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "",
+	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "sections": "",
 	"series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "",
 	"grants": "", "trash": "", "formats": "", "jobs": "", "batches": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "",

@@ -222,7 +222,7 @@ func TestSectionsAreThoseWithContent(t *testing.T) {
 	const film = "Heat%20(1995).mp4"
 	r.Do(apitest.Request{Method: "PUT", Path: "/media/" + film + "/taste", As: "ana", Body: api.TasteChange{Favourite: new(true), Later: new(true)}}).Want(200)
 	r.Do(apitest.Request{Method: "PUT", Path: "/media/S01E01.mp4/position", As: "ana", Body: map[string]bool{"seen": true}}).Want(200)
-	r.Do(apitest.Request{Method: "POST", Path: "/playlists", As: "ana", Body: map[string]string{"name": "Mix"}}).Want(201)
+	r.Do(apitest.Request{Method: "POST", Path: "/playlists", As: "ana", Body: map[string]string{"name": "Mix"}}).Want(200)
 	is("ana", "everything", "films series own later albums artists songs books playlists favourites history folders")
 	is("eva", "somebody else", "")
 }

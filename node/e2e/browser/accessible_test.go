@@ -255,11 +255,11 @@ func staysStill(t *testing.T, h *household) {
 func saysWhatFailed(t *testing.T, h *household) {
 	t.Helper()
 	h.road.holdAll("/albums")
-	do(t, h.page, "wait for the albums", click(shelf("albums")), visible(".skeleton"))
+	do(t, h.page, "wait for the albums", anyShelf("albums"), visible(".skeleton"))
 	h.road.release()
 	do(t, h.page, "see them", visible(collection("Colours")), absent(".skeleton"))
 	eval[bool](t, h.page, `(real => { window.fetch = (url, ...rest) => (url.startsWith('/artists') && !window.mended ? Promise.resolve(Response.json({detail: 'It broke.'}, {status: 500})) : real(url, ...rest)); return true; })(fetch)`)
-	do(t, h.page, "hear that the artists have failed", click(shelf("artists")), visible("#failed"))
+	do(t, h.page, "hear that the artists have failed", anyShelf("artists"), visible("#failed"))
 	eval[bool](t, h.page, `window.mended = true`)
 	do(t, h.page, "try again", click(`#failed [data-action="retry"]`), visible(collection("Tide")))
 	for _, online := range []bool{false, true} {

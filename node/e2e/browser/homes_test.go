@@ -93,8 +93,8 @@ func changesOffline(t *testing.T, page context.Context) {
 	reads(t, page, "#sync-offline", "You're offline. You can play everything stored here.")
 	do(t, page, "mark a favourite", hidden("#banner"), click(in("dusk.wav", "favourite")), visible(`#library [data-name="dusk.wav"] [data-waiting]`))
 	reads(t, page, "#sync-waiting", "1 change waiting to sync")
-	do(t, page, "create a playlist", click(shelf("playlists")), click("#playlist-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Evening"), click(confirm),
+	do(t, page, "create a playlist", anyShelf("playlists"), click("#playlist-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Evening"), click(confirm),
 		visible(`[data-collection="Evening"] [data-waiting]`))
-	do(t, page, "try to create a folder", click(shelf("folders")), click("#folder-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "New"), click(confirm))
+	do(t, page, "try to create a folder", anyShelf("folders"), click("#folder-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "New"), click(confirm))
 	reads(t, page, "#sheet .notice", "You can't do this while you're offline. Try again when the connection is back.")
 }

@@ -40,7 +40,7 @@ func TestHouseholdInABrowser(t *testing.T) {
 	}
 	do(t, page, "find its album, and its folder", click(shelf("albums")), visible(`#library [data-collection="Blue Hour"]`),
 		click(shelf("folders")), click(`[data-library="root"] a`), click(`[data-folder="Tide"] a`), click(`[data-folder="Blue Hour"] a`), visible(in("heat.wav", "play")))
-	do(t, page, "make a playlist", click(shelf("playlists")), click("#playlist-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Mine"), click(confirm), visible(`#library [data-collection="Mine"]`))
+	do(t, page, "make a playlist", anyShelf("playlists"), click("#playlist-new"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Mine"), click(confirm), visible(`#library [data-collection="Mine"]`))
 	noComplaints(t, page)
 	do(t, page, "sign out again", click("#logout"), visible("#login-user"))
 

@@ -28,7 +28,8 @@ func TestSetupToConvertedFilmTakesAtMostFiveClicks(t *testing.T) {
 	}
 
 	do(t, page, "find the next step on Home", click(link("library")), visible(`#guide[data-step="media"]`))
-	do(t, page, "find the library empty", to("everything"), visible("#library-empty"))
+	do(t, page, "look into the library", to("everything"))
+	mentions(t, page, "#shelves", "Nothing here yet")
 	noComplaints(t, page)
 }
 

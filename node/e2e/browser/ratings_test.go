@@ -65,7 +65,7 @@ func byRules(t *testing.T, page context.Context, ana *httpapi.Client) {
 	becomes(t, page, "there are genres", `[...document.querySelector('#library-genre')?.options ?? []].map((one) => one.value).join(' ')`, " Jazz Rock")
 	eval[bool](t, page, `(select => { select.value = 'Jazz'; return select.dispatchEvent(new Event('change', {bubbles: true})); })(document.querySelector('#library-genre'))`)
 	becomes(t, page, "its songs are there", rowsOf, "dusk.wav noon.wav")
-	do(t, page, "make a playlist by rules", click(shelf("playlists")), click("#playlist-rules"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Jazz that I like"),
+	do(t, page, "make a playlist by rules", anyShelf("playlists"), click("#playlist-rules"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Jazz that I like"),
 		chromedp.SendKeys(chromedp.CSS("#sheet-genre"), "jazz"), click("#sheet-favourite"))
 	usable(t, page, "rules")
 	do(t, page, "see what it has", click(confirm), hidden("#sheet"), visible("#collection"))
