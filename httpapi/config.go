@@ -66,7 +66,8 @@ type Config struct {
 
 	PlanConversion func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error) // nil: there are no dry runs
 
-	// Without these two, there are no previews or quick estimates.
+	// Without these three, there are no previews, comparisons or quick estimates.
+	CompareJob         func(ctx context.Context, job state.Job, input, result state.Media, q api.PreviewQuery) (api.Preview, error)
 	PreviewConversion  func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
 	EstimateConversion func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
 

@@ -195,6 +195,12 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 	case strings.HasPrefix(rt.Path, "/check"):
 		r.Put("ana", "film.mkv", "film")
 		q.Body = map[string]any{"/check": api.CheckRequest{InputFile: "film.mkv"}, "/check/inputs": api.InputSearch{Sizes: []int64{4}}}[rt.Path]
+	case rt.Path == "/jobs/:id/comparison":
+		r.Put("ana", "film.mkv", "film")
+		job := r.Queue("ana", "film.mkv")
+		r.Assign(job)
+		r.Finish(job, "smaller")
+		replace(":id", job)
 	case rt.Path == "/convert/preview" || rt.Path == "/convert/estimate":
 		r.Put("ana", "film.mkv", "film")
 		q.Body = api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4"}

@@ -56,6 +56,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Nodes:       cfg.Mesh.Nodes,
 		Plan:        cfg.PlanConversion,
 		Preview:     cfg.PreviewConversion,
+		Compare:     cfg.CompareJob,
 		Estimate:    cfg.EstimateConversion,
 		Keep:        cfg.KeepTempFile,
 		AsPreset:    cfg.AsPreset,

@@ -494,6 +494,7 @@ func (n *Node) openAPI() error {
 		CheckConversion:    convert.CheckConversion,
 		PlanConversion:     n.planner.DryRun,
 		PreviewConversion:  n.planner.Preview,
+		CompareJob:         n.planner.CompareJob,
 		EstimateConversion: n.planner.QuickEstimate,
 		AsPreset:           n.planner.AsPreset,
 		CheckRule:          convert.CheckRule,

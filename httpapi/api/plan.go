@@ -61,22 +61,25 @@ type PreviewQuery struct {
 	At        *float64 // seconds; nil: a frame that is quick to reach
 	CRF       float64  // for a conversion that finds its CRF; 0: a guess
 	Thumbnail bool     // only a small picture of the original, at the keyframe before At
+	Motion    bool     // a clip instead of two pictures
 }
 
 // Preview has the same frame of a video before and after a conversion.
 type Preview struct {
 	At       float64    `json:"at_seconds"`
-	Original Picture    `json:"original"`
-	Result   Picture    `json:"result,omitzero"` // missing if the video is copied or left out
-	Crop     [4]float64 `json:"crop"`            // shares of the original that the result lacks: top, bottom, left and right
-	CRF      float64    `json:"crf,omitzero"`    // of the sample
+	Original Picture    `json:"original,omitzero"`
+	Result   Picture    `json:"result,omitzero"`  // missing if the video is copied or left out
+	Motion   Picture    `json:"motion,omitzero"`  // instead of both: a clip with the original above the result; the size is that of one half
+	Seconds  float64    `json:"seconds,omitzero"` // of a finished job: the length of its result
+	Crop     [4]float64 `json:"crop"`             // shares of the original that the result lacks: top, bottom, left and right
+	CRF      float64    `json:"crf,omitzero"`     // of the sample
 
 	SubtitlesHidden bool `json:"subtitles_hidden,omitempty"` // those to burn in are not shown, because finding them means reading a large file
 }
 
-// Picture is a frame in square pixels and without HDR.
+// Picture is a frame or a clip, in square pixels and without HDR.
 type Picture struct {
-	Type   string `json:"type"` // image/png or image/jpeg
+	Type   string `json:"type"` // image/png, image/jpeg or video/mp4
 	Width  int    `json:"width"`
 	Height int    `json:"height"`
 	Data   []byte `json:"data"` // the file in Base64

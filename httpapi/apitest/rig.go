@@ -108,6 +108,10 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 			picture := api.Picture{Type: "image/png", Width: 1920, Height: 1080, Data: []byte("\x89PNG")}
 			return api.Preview{At: 90, Original: picture, Result: picture, CRF: 28}, nil
 		},
+		CompareJob: func(context.Context, state.Job, state.Media, state.Media, api.PreviewQuery) (api.Preview, error) {
+			picture := api.Picture{Type: "image/png", Width: 1920, Height: 1080, Data: []byte("\x89PNG")}
+			return api.Preview{At: 90, Original: picture, Result: picture, Seconds: 5400}, nil
+		},
 		EstimateConversion: func(context.Context, state.Media, state.Conversion, string) (api.QuickEstimate, error) {
 			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
 		},

@@ -28,20 +28,26 @@ func (c call) previewConversion() error {
 		return err
 	}
 	item, ask, err := c.readDryRun(c.Preview != nil)
-	at, badTime := c.number("at")
-	crf, badCRF := c.number("crf")
-	if err := cmp.Or(err, badTime, badCRF); err != nil {
+	q, badQuery := c.previewQuery()
+	if err := cmp.Or(err, badQuery); err != nil {
 		return err
-	}
-	q := api.PreviewQuery{CRF: crf, Thumbnail: c.Query("thumbnail") == "true"}
-	if c.Query("at") != "" {
-		q.At = &at
 	}
 	preview, err := c.Preview(c.R().Context(), item, ask, q)
 	if err != nil {
 		return err
 	}
 	return c.SendJSON(preview)
+}
+
+// previewQuery reads what a preview or a comparison should show.
+func (c call) previewQuery() (api.PreviewQuery, error) {
+	at, badTime := c.number("at")
+	crf, badCRF := c.number("crf")
+	q := api.PreviewQuery{CRF: crf, Thumbnail: c.Query("thumbnail") == "true", Motion: c.Query("motion") == "true"}
+	if c.Query("at") != "" {
+		q.At = &at
+	}
+	return q, cmp.Or(badTime, badCRF)
 }
 
 // estimateConversion encodes the next samples of a quick estimate.

@@ -31,6 +31,7 @@ type Server struct {
 	Nodes       func() []api.NodeStatus
 	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	Preview     func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
+	Compare     func(ctx context.Context, job state.Job, input, result state.Media, q api.PreviewQuery) (api.Preview, error)
 	Estimate    func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
 	Keep        func(context.Context, state.UserID, state.MediaID) (state.Media, uint64, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
@@ -163,6 +164,20 @@ func (s *Server) Routes() endpoint.Group {
 			},
 		},
 		{
+			Method: "GET",
+			Path:   "/jobs/:id/comparison",
+			Right:  auth.User,
+			Scope:  auth.Read,
+			Handle: s.handle(call.compareJob),
+			Doc: doc{
+				ID:    "compareJob",
+				Text:  "Compare a frame of a finished conversion with its input",
+				More:  "Fails with 409 unless the job is completed, and you can still read both files.",
+				With:  with{openapi.Query("at", "Seconds from the start of the result", 0.0), motionParam},
+				Gives: api.Preview{},
+			},
+		},
+		{
 			Method: "POST",
 			Path:   "/convert/check",
 			Right:  auth.User,
@@ -203,6 +218,7 @@ func (s *Server) Routes() endpoint.Group {
 					openapi.Query("at", "Seconds from the start of the input", 0.0),
 					openapi.Query("crf", "If the plan has `finds_crf`: the CRF from `/convert/estimate`", 0.0),
 					openapi.Query("thumbnail", "`true`: only a small picture of the original, at the keyframe before `at`", ""),
+					motionParam,
 				},
 				Takes: api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4", Options: json.RawMessage(`{"crf":28}`)},
 				Gives: api.Preview{},
@@ -348,6 +364,9 @@ type (
 	doc  = openapi.Operation
 	with = []openapi.Parameter
 )
+
+var motionParam = openapi.Query("motion", "`true`: instead of two pictures, a clip of three seconds with the original above the result. "+
+	"Each half has at most 1920×1080 pixels", "")
 
 // A call is one request to a route of this package.
 type call struct {

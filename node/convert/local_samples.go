@@ -23,10 +23,12 @@ const (
 	maxSubtitleRead = 256 << 20 // bytes of an input in which samples look for subtitles
 )
 
+var errCannotSample = state.Errorf(state.Conflict, "this node has no FFmpeg to encode samples: open the page of another node")
+
 // beginSamples waits for a place, and plans a conversion. Call leave unless there is an error.
 func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *state.Media, ask state.Conversion) (_ *draft, leave func(), _ error) {
 	if p.cfg.Encoder == nil {
-		return nil, nil, state.Errorf(state.Conflict, "this node has no FFmpeg to encode samples: open the page of another node")
+		return nil, nil, errCannotSample
 	}
 	ask.Estimate = true
 	d, err := p.prepare(ctx, item, ask, true)
@@ -36,11 +38,17 @@ func (p *Planner) beginSamples(ctx context.Context, places chan struct{}, item *
 	if d.arriving {
 		return nil, nil, errAwaitsUpload
 	}
+	leave, err = awaitPlace(ctx, places)
+	return d, leave, err
+}
+
+// awaitPlace waits for a place in a semaphore. Call leave unless there is an error.
+func awaitPlace(ctx context.Context, places chan struct{}) (leave func(), _ error) {
 	select {
 	case places <- struct{}{}:
-		return d, func() { <-places }, nil
+		return func() { <-places }, nil
 	case <-ctx.Done():
-		return nil, nil, ctx.Err()
+		return nil, ctx.Err()
 	}
 }
 
@@ -119,6 +127,11 @@ func sampleError(item *state.Media, err error) error {
 	case tooMuch:
 		return state.Errorf(state.Conflict, "samples would need a copy of the whole file: you can convert it without them")
 	}
+	return ffmpegConflict(err)
+}
+
+// ffmpegConflict is like [UserError], but blames no field of the request for what FFmpeg could not do.
+func ffmpegConflict(err error) error {
 	if told, ok := errors.AsType[*ffmpeg.Error](err); ok {
 		return state.Errorf(state.Conflict, "%s", told.Msg)
 	}

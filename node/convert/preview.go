@@ -1,13 +1,8 @@
 package convert
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"image"
-	"image/jpeg"
-	"image/png"
-	"sync"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -19,9 +14,8 @@ import (
 )
 
 const (
-	maxPreviews    = 2   // that a node makes at once
-	thumbnailWidth = 240 // pixels
-	usualPosition  = 0.3 // of the video: after the titles
+	maxPreviews   = 2   // that a node makes at once
+	usualPosition = 0.3 // of the video: after the titles
 )
 
 // Preview returns the same frame of an item and of a sample that is encoded as a conversion would be.
@@ -48,6 +42,10 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	if encodes {
 		margins = shown.Sampler().StillMargins(p.cfg.Threads)
 	}
+	moves, clip := q.Motion && !q.Thumbnail, shown.Video.Motion()
+	if moves {
+		at, margins.After = clip.StartNear(at, shown.Duration()), margins.After+clip.Frames
+	}
 	still := shown.Sampler().StillAt(x, at, q.At == nil || q.Thumbnail, margins)
 	preview := api.Preview{At: still.At, SubtitlesHidden: subtitles}
 	if encodes {
@@ -55,7 +53,18 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	}
 	err = p.withSamples(ctx, &item, d, shown, x, []plan.Sample{still.Sample}, func(t encode.Task) error {
 		t.Urgency = ffmpeg.Film
-		return p.addPictures(ctx, &preview, t, x, still, q.Thumbnail, encodes)
+		original := encode.Side{Task: t, Index: x, Still: still}
+		result := original
+		result.Output, result.Encodes = t.Output+".result", encodes
+		switch {
+		case moves:
+			return p.addMotion(ctx, &preview, clip, original, result)
+		case q.Thumbnail:
+			return p.addThumbnail(ctx, &preview, original)
+		case !encodes:
+			return p.addPicture(ctx, &preview.Original, original)
+		}
+		return p.addPictures(ctx, &preview, original, result)
 	})
 	return preview, sampleError(&item, err)
 }
@@ -74,41 +83,4 @@ func previewPlan(asked plan.Plan, encodes bool, crf float64) (_ plan.Plan, hides
 	}
 	r.From, r.To, r.Video.Target, r.Video.PerScene = 0, 0, 0, false
 	return withoutSlowSubtitles(asked.With(r))
-}
-
-// addPictures makes the original and the result at the same time.
-func (p *Planner) addPictures(ctx context.Context, to *api.Preview, t encode.Task, x media.Index, at plan.Still, small, encodes bool) error {
-	var failed [2]error
-	var both sync.WaitGroup
-	if encodes {
-		sample := t
-		sample.Output += ".result"
-		both.Go(func() {
-			picture, err := p.cfg.Encoder.Result(ctx, sample, x, at)
-			to.Result, failed[0] = pictureOf(picture, false, err)
-		})
-	}
-	widest := 0
-	if small {
-		widest, t.Urgency, t.Threads = thumbnailWidth, ffmpeg.Background, 1
-	}
-	picture, err := p.cfg.Encoder.Original(ctx, t, x, at, widest)
-	to.Original, failed[1] = pictureOf(picture, small, err)
-	both.Wait()
-	return cmp.Or(failed[0], failed[1])
-}
-
-// pictureOf compresses a picture, unless err says that there is none. Only a small one may lose detail.
-func pictureOf(picture *image.RGBA, small bool, err error) (api.Picture, error) {
-	if err != nil {
-		return api.Picture{}, err
-	}
-	var file bytes.Buffer
-	kind := "image/png"
-	if small {
-		kind, err = "image/jpeg", jpeg.Encode(&file, picture, nil)
-	} else {
-		err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&file, picture)
-	}
-	return api.Picture{Type: kind, Width: picture.Rect.Dx(), Height: picture.Rect.Dy(), Data: file.Bytes()}, err
 }

@@ -15,30 +15,62 @@ import (
 	"malla/node/media"
 )
 
-// Original returns a still as it enters the encoder, but without crop, scaling, noise reduction and subtitles. It is at most
-// widest pixels wide, unless that is 0. If the still has frames, the input needs only their [plan.Timeline.SegmentSpans].
-func (e *Encoder) Original(ctx context.Context, t Task, x media.Index, at plan.Still, widest int) (*image.RGBA, error) {
+var errUndecodable = &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "This part of the video cannot be decoded."}
+
+// A frameUse does something with the video that m.Args open. It is that of the attempt's plan.
+type frameUse func(a attempt, m ffmpeg.Invocation) error
+
+// A Side is one of the two videos that a user compares. If its still has frames, the input needs only their [plan.Timeline.SegmentSpans].
+type Side struct {
+	Task
+	Index media.Index
+	Still plan.Still
+
+	// Encodes says that the sample of the still is encoded. Otherwise its frames are shown as they enter the encoder, but
+	// without crop, scaling, noise reduction and subtitles. The frame with the same number is the same picture.
+	Encodes bool
+}
+
+// Picture returns the still of a side. It is at most widest pixels wide, unless that is 0.
+func (e *Encoder) Picture(ctx context.Context, s Side, widest int) (picture *image.RGBA, err error) {
+	err = e.withFrames(ctx, s, 1, func(a attempt, m ffmpeg.Invocation) error {
+		picture, err = e.pickFrame(ctx, a, m, s.Still.Frame, widest)
+		return err
+	})
+	return picture, err
+}
+
+// withFrames calls use with a video that has the still of a side, and that many frames from it on.
+func (e *Encoder) withFrames(ctx context.Context, s Side, count int, use frameUse) error {
+	if s.Encodes {
+		return e.withResult(ctx, s.Task, s.Index, s.Still.Sample, use)
+	}
+	return e.withOriginal(ctx, s.Task, s.Index, s.Still.Sample, s.Still.Frame+count, use)
+}
+
+// withOriginal calls use with the first frames of a sample, as they enter the encoder.
+func (e *Encoder) withOriginal(ctx context.Context, t Task, x media.Index, at plan.Sample, count int, use frameUse) error {
 	a, done, err := e.beginStill(ctx, t, x, at)
 	defer done()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	a.plan.Video, a.Bitmaps, a.BurnText = a.plan.Video.Unaltered(), "", nil
 	a.plan.Video.Encoder = ""
 	m, err := e.stillInvocation(a, x, at)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer os.RemoveAll(m.Dir)
 	frames := referenceArgs(m.Args)
-	m.Feeder = slices.Insert(frames, len(frames)-1, "-frames:v", strconv.Itoa(at.Frame+1))
+	m.Feeder = slices.Insert(frames, len(frames)-1, "-frames:v", strconv.Itoa(count))
 	m.Args = []string{"-protocol_whitelist", "pipe", "-format_whitelist", string(ffmpeg.NUT), "-codec_whitelist", "rawvideo",
 		"-f", string(ffmpeg.NUT), "-i", "pipe:0"}
-	return e.pickFrame(ctx, a, m, at.Frame, widest)
+	return use(a, m)
 }
 
-// Result encodes the sample of a still, and returns the frame that [Encoder.Original] returns for it.
-func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Still) (*image.RGBA, error) {
+// withResult encodes a sample, and calls use with it.
+func (e *Encoder) withResult(ctx context.Context, t Task, x media.Index, at plan.Sample, use frameUse) error {
 	a, done, err := e.beginStill(ctx, t, x, at)
 	defer done()
 	if err == nil {
@@ -48,7 +80,7 @@ func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Sti
 		a, err = e.withBurnText(ctx, a)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var m ffmpeg.Invocation
 	defer func() { os.RemoveAll(m.Dir) }()
@@ -63,7 +95,7 @@ func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Sti
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	m.Card = ffmpeg.CardUse{}
 	container := media.Matroska
@@ -73,16 +105,16 @@ func (e *Encoder) Result(ctx context.Context, t Task, x media.Index, at plan.Sti
 	sample := a.Output + ".sample"
 	defer os.Remove(sample)
 	if err := os.Rename(a.Output, sample); err != nil {
-		return nil, err
+		return err
 	}
 	m.Inputs = append(m.Inputs, sample)
 	m.Args = append(ffmpeg.OwnGuardArgs(container, ffmpeg.DemuxerList, string(ffmpeg.NUT)),
 		"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:"+sample)
-	return e.pickFrame(ctx, a, m, at.Frame, 0)
+	return use(a, m)
 }
 
 // beginStill returns the attempt that encodes the video of a still's sample. Call done also after an error.
-func (e *Encoder) beginStill(ctx context.Context, t Task, x media.Index, at plan.Still) (a attempt, done func(), err error) {
+func (e *Encoder) beginStill(ctx context.Context, t Task, x media.Index, at plan.Sample) (a attempt, done func(), err error) {
 	a, err = e.begin(t)
 	done = func() { _ = errors.Join(os.Remove(a.extractFile()), os.Remove(a.Output)) }
 	if err == nil && plan.HasSegment(x, at.Segment) {
@@ -92,15 +124,18 @@ func (e *Encoder) beginStill(ctx context.Context, t Task, x media.Index, at plan
 }
 
 // stillInvocation returns the run that encodes the sample of a still. The caller removes its Dir.
-func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Still) (m ffmpeg.Invocation, err error) {
+func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Sample) (m ffmpeg.Invocation, err error) {
 	var args []string
 	if plan.HasSegment(x, at.Segment) {
 		args, err = segmentArgs(a, x, at.Segment)
 	} else if err = a.validate(); err == nil {
-		a = a.onlyVideo().within(at.Sample)
+		a = a.onlyVideo().within(at).fromVideoStart()
 		args = slices.Concat(inputArgs(ffmpeg.GlobalArgs(a.Threads), a), videoStreamArgs(a),
-			[]string{"-an", "-sn", "-dn", "-map_chapters", "-1", "-threads", a.segmentThreads()}, boundArgs(a),
-			[]string{"-f", "matroska", "file:" + a.Output})
+			[]string{"-an", "-sn", "-dn", "-map_chapters", "-1", "-threads", a.segmentThreads()}, boundArgs(a))
+		if a.plan.Video.FPS != 0 { // a late first frame is repeated, so a frame's number tells its time
+			args = append(args, ffmpeg.FPSModeFlag, "cfr")
+		}
+		args = append(args, "-f", "matroska", "file:"+a.Output)
 	}
 	if err != nil {
 		return m, err
@@ -114,6 +149,16 @@ func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Still) (m ff
 	return m, err
 }
 
+// fromVideoStart returns the attempt with its range counted as FFmpeg does if it reads only the video of an MPEG stream,
+// without seeking: from the first frame, instead of the start of the file.
+func (a attempt) fromVideoStart() attempt {
+	if a.Info.Container.IsMPEG() && a.roughStart == 0 {
+		late := a.plan.Video.Source.Start - a.Info.StartTime()
+		a.plan.From = max(0, ffmpeg.Micro(a.plan.From-late))
+	}
+	return a
+}
+
 // pickFrame returns a frame of the video that m.Args open, or its last one if it is shorter.
 func (e *Encoder) pickFrame(ctx context.Context, a attempt, m ffmpeg.Invocation, frame, widest int) (*image.RGBA, error) {
 	w, h := a.plan.Video.ScreenSize()
@@ -121,14 +166,19 @@ func (e *Encoder) pickFrame(ctx context.Context, a attempt, m ffmpeg.Invocation,
 		w, h = widest, max(1, h*widest/w)
 	}
 	filter := fmt.Sprintf(`settb=1/25,setpts=N,tpad=stop=%d:stop_mode=clone,select=eq(n\,%[1]d),%s`, frame, a.plan.Video.ScreenFilter(w, h))
-	m.Args = slices.Concat(ffmpeg.GlobalArgs(a.Threads), []string{"-threads", strconv.Itoa(min(a.Threads, 4))}, m.Args,
-		[]string{"-map", "0:V:0", "-vf", filter, ffmpeg.FPSModeFlag, "passthrough", "-c:v", "rawvideo", "-f", "rawvideo", "file:" + a.Output})
+	m.Args = append(filteringArgs(a, m.Args, filter), "-c:v", "rawvideo", "-f", "rawvideo", "file:"+a.Output)
 	if _, err := e.runner.Produce(ctx, m, nil); err != nil {
 		return nil, err
 	}
 	pixels, err := os.ReadFile(a.Output)
 	if err == nil && len(pixels) != 4*w*h {
-		err = &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "This part of the video cannot be decoded."}
+		err = errUndecodable
 	}
 	return &image.RGBA{Pix: pixels, Stride: 4 * w, Rect: image.Rect(0, 0, w, h)}, err
+}
+
+// filteringArgs returns the arguments that filter the video which input opens, without those of the output.
+func filteringArgs(a attempt, input []string, filter string) []string {
+	return slices.Concat(ffmpeg.GlobalArgs(a.Threads), []string{"-threads", strconv.Itoa(min(a.Threads, 4))}, input,
+		[]string{"-map", "0:V:0", "-vf", filter, ffmpeg.FPSModeFlag, "passthrough"})
 }

@@ -72,20 +72,23 @@ func (v Video) ScreenSize() (w, h int) {
 }
 
 // ScreenFilter returns the filters that turn an encoded frame into RGBA of a size, for a screen without HDR.
-func (v Video) ScreenFilter(w, h int) string {
+func (v Video) ScreenFilter(w, h int) string { return v.screenScale(w, h) + ",format=rgba" }
+
+// screenScale is [Video.ScreenFilter] up to its last scale filter, to which options can be added.
+func (v Video) screenScale(w, h int) string {
 	const exact = ":flags=bicubic+accurate_rnd+full_chroma_int"
 	scale, c := fmt.Sprintf("%sscale=%d:%d%s", ffmpeg.PlainColorFilter(v.Source), w, h, exact), v.Color()
 	switch {
 	case c.HDR():
-		return scale + tonemap.Filter(c) + ",format=rgba"
+		return scale + tonemap.Filter(c)
 	case v.Codec.Lossless && v.Source.IsRGB():
-		return scale + ",format=rgba"
+		return scale
 	case v.Codec.Lossless && c.Range == "pc":
 		scale += ":in_range=pc"
 	default:
 		scale += ":in_range=tv"
 	}
-	return scale + ":in_color_matrix=" + scaleMatrix(cmp.Or(c.Matrix, v.Source.ShownMatrix())) + ",format=rgba"
+	return scale + ":in_color_matrix=" + scaleMatrix(cmp.Or(c.Matrix, v.Source.ShownMatrix()))
 }
 
 // FindsCRF reports whether the CRF follows from a score, a size or a bitrate; see [Sampler.NextCRF].

@@ -243,6 +243,18 @@ export const messages = {
   'samples would need a copy of the whole file: you can convert it without them':
     'las muestras necesitarían una copia del archivo entero: puedes convertirlo sin ellas',
   'this node has no FFmpeg to encode samples: open the page of another node': 'este nodo no tiene FFmpeg para codificar muestras: abre la página de otro nodo',
+  'only a completed conversion can be compared: wait for it, or retry it':
+    'solo se puede comparar una conversión terminada: espera a que acabe o reinténtala',
+  'the input was deleted, has changed or is no longer shared with you: restore it, or upload and convert it again':
+    'el original se eliminó, cambió o ya no se comparte contigo: restáuralo, o súbelo y conviértelo de nuevo',
+  'the result was deleted, has changed or has expired: restore it, or convert the file again':
+    'el resultado se eliminó, cambió o caducó: restáuralo o convierte el archivo de nuevo',
+  'this conversion has no result to compare: convert the file again': 'esta conversión no tiene un resultado que comparar: convierte el archivo de nuevo',
+  'a comparison would need a copy of the whole file: open the page of a node that has it, or play both files':
+    'la comparación necesitaría una copia del archivo entero: abre la página de un nodo que lo tenga o reproduce ambos archivos',
+  'only videos can be compared: play the result instead': 'solo se pueden comparar vídeos: reproduce el resultado',
+  'the original is no longer on its disk: only the result can be played': 'el original ya no está en su disco: solo se puede reproducir el resultado',
+  'this node needs too long for a clip: compare single frames instead': 'este nodo tarda demasiado en crear un clip: compara fotogramas sueltos',
   'This part of the video cannot be decoded.': 'No se puede decodificar esta parte del vídeo.',
   'choose one of %s': 'elige entre {1}',
   'must have 1 to 40 letters from a to z, digits, - or _, such as my-tablet': 'debe tener de 1 a 40 letras de la a a la z, dígitos, - o _, como mi-tableta',
