@@ -66,6 +66,9 @@ type Config struct {
 
 	PlanConversion func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error) // nil: there are no dry runs
 
+	// ConversionOutcomes returns what each conversion of an item loses, or why it is refused. The item may be nil, and so may the function.
+	ConversionOutcomes func(*state.Media, []state.Conversion) (losses [][]api.JobNote, refusals []error)
+
 	// Without these three, there are no previews, comparisons or quick estimates.
 	CompareJob         func(ctx context.Context, job state.Job, input, result state.Media, q api.PreviewQuery) (api.Preview, error)
 	PreviewConversion  func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)

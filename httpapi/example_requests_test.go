@@ -204,6 +204,9 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 	case rt.Path == "/convert/preview" || rt.Path == "/convert/estimate":
 		r.Put("ana", "film.mkv", "film")
 		q.Body = api.ConvertRequest{InputFile: "film.mkv", OutputFormat: "mp4"}
+	case rt.Path == "/convert/outcomes":
+		r.Put("ana", "song.wav", "sound")
+		q.Body = api.ConvertRequest{InputFiles: []string{"song.wav"}, Outputs: []api.Output{{OutputFormat: "aac"}}}
 	case rt.Path != "/convert" && rt.Path != "/convert/plan" && aMusicRequest(r, rt, &q):
 	case strings.Contains(rt.Path, ":ref") || rt.Path == "/convert" || rt.Path == "/convert/plan":
 		if rt.Path == "/media/:ref/words" {

@@ -55,6 +55,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Ready:       cfg.Mesh.Ready,
 		Nodes:       cfg.Mesh.Nodes,
 		Plan:        cfg.PlanConversion,
+		Outcomes:    cfg.ConversionOutcomes,
 		Preview:     cfg.PreviewConversion,
 		Compare:     cfg.CompareJob,
 		Estimate:    cfg.EstimateConversion,
@@ -69,6 +70,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Env: env, Items: a.items, OpenBlob: cfg.Blobs.Open, Streams: cfg.Streams, SongAs: cfg.SongAs, StreamStatus: cfg.StreamStatus,
 		Tagged: cfg.Tagged, TaggedBefore: cfg.TaggedBefore, Wanted: cfg.Wanted, Started: a.metrics.streams.Inc, Playing: a.players.add,
 	})
+	conversions.Text = a.playback.Text
 	a.uploads, err = uploadsapi.New(uploadsapi.Config{
 		Env: env, Items: a.items, Downloads: a.playback.For, State: cfg.State, Proposer: cfg.Proposer, Mesh: cfg.Mesh, Peers: cfg.Peers,
 		Store: cfg.Uploads, OpenBlob: cfg.Blobs.Open, MaxUpload: cfg.MaxUpload, Room: cfg.Room, Imports: cfg.Imports,

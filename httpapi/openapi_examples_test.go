@@ -48,8 +48,9 @@ var beforehand = map[string]func(r *apitest.Rig, q *apitest.Request){
 		q.Path = "/invitations/" +
 			apitest.Read[api.Invitation](r.Do(apitest.Request{Method: "POST", Path: "/invitations", As: "root", Body: struct{}{}}).Want(200)).ID
 	},
-	"POST /convert":      func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
-	"POST /convert/plan": func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
+	"POST /convert":          func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
+	"POST /convert/plan":     func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
+	"POST /convert/outcomes": func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
 	"POST /jobs/:id/retry": func(r *apitest.Rig, q *apitest.Request) {
 		r.Do(apitest.Request{Method: "DELETE", Path: strings.TrimSuffix(q.Path, "/retry"), As: "ana"}).Want(200)
 	},

@@ -88,7 +88,7 @@ func TestRights(t *testing.T) {
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none}, "POST /convert/plan": {signIn, ok, none, none},
 		"POST /convert/preview": {signIn, ok, none, none}, "POST /convert/estimate": {signIn, ok, none, none},
-		"POST /check": {signIn, ok, none, none}, "POST /check/inputs": users,
+		"POST /convert/outcomes": {signIn, ok, none, none}, "POST /check": {signIn, ok, none, none}, "POST /check/inputs": users,
 		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users,
 		"GET /convert/inputs/:id": owned,
 		"GET /temp-files/:id":     owned, "DELETE /temp-files/:id": owned, "POST /temp-files/:id/url": owned, "POST /temp-files/:id/keep": owned,
@@ -157,7 +157,7 @@ func TestRights(t *testing.T) {
 		"POST /presets", "DELETE /presets/:name", "POST /rules", "POST /rule-previews", "PATCH /rules/:id", "DELETE /rules/:id", "POST /rules/:id/retry",
 		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
 		"POST /convert/preview", "POST /convert/estimate", "POST /check", "POST /check/inputs",
-		"POST /convert/check", "POST /convert/plan", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
+		"POST /convert/check", "POST /convert/plan", "POST /convert/outcomes", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /temp-files/:id/keep", "DELETE /batches/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied

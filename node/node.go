@@ -493,6 +493,7 @@ func (n *Node) openAPI() error {
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion:    convert.CheckConversion,
 		PlanConversion:     n.planner.DryRun,
+		ConversionOutcomes: n.planner.Outcomes,
 		PreviewConversion:  n.planner.Preview,
 		CompareJob:         n.planner.CompareJob,
 		EstimateConversion: n.planner.QuickEstimate,

@@ -64,6 +64,9 @@ type Conversion struct {
 	OneOfMany  bool // other files will keep the machines busy
 	Subtitles  []SubtitleFile
 
+	TakesExternal bool           // the subtitle files beside the input are wanted
+	External      []SubtitleFile // those files; one that cannot be used is left out, with a note
+
 	Replaces      bool // the client of a temporary job wants to replace its input; see [Replacement]
 	MinSaving     *int // percent; nil: the default
 	AllowsHelpers bool

@@ -219,6 +219,8 @@ type ConvertRequest struct {
 
 	Subtitles []SubtitleFile `json:"subtitles,omitempty"` // text subtitles to add to the video, up to 8 MiB in all; only with input_file
 
+	ExternalSubtitles bool `json:"external_subtitles,omitempty"` // add the subtitle files that each video has in the library; audio formats ignore it
+
 	Replace *Replace `json:"replace,omitempty"` // with temporary: make a result only if it is proved able to replace its input
 
 	IdempotencyKey string `json:"-"` // for the header; empty: a random one

@@ -31,6 +31,7 @@ type PlannedTrack struct {
 	Number     int         `json:"number,omitzero"` // of an audio or subtitle track, for the options audio, subtitle and burn_subtitles
 	Default    bool        `json:"default,omitempty"`
 	Forced     bool        `json:"forced,omitempty"`
+	FromFile   bool        `json:"from_file,omitempty"` // it comes from a subtitle file
 	Language   string      `json:"language,omitempty"`
 	Title      string      `json:"title,omitempty"`
 	Source     TrackFormat `json:"source"`
@@ -48,6 +49,24 @@ type TrackFormat struct {
 	Height   int     `json:"height,omitempty"`
 	FPS      float64 `json:"fps,omitempty"`
 	Channels int     `json:"channels,omitempty"`
+}
+
+// Outcomes has one entry for each output of a request, in their order.
+type Outcomes struct {
+	Outcomes []Outcome `json:"outcomes"`
+}
+
+// Outcome says whether files can be converted to an output, and what they would lose.
+type Outcome struct {
+	Refused int    `json:"refused,omitzero"` // number of files; 1 if the request has none
+	Error   string `json:"error,omitempty"`  // why the first of them is refused
+	Losses  []Loss `json:"losses,omitempty"` // of the others
+}
+
+// Loss is a note that some files would get.
+type Loss struct {
+	Note  JobNote `json:"note"`
+	Files int     `json:"files"`
 }
 
 // PlanConversion returns what [Client.Convert] would do with one file and one output. It queues nothing.

@@ -104,6 +104,11 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 				Action: "encode", Reason: "other_codec", ReasonText: "the output has another codec",
 			}}}, nil
 		},
+		ConversionOutcomes: func(_ *state.Media, asks []state.Conversion) ([][]api.JobNote, []error) {
+			losses := make([][]api.JobNote, len(asks))
+			losses[0] = []api.JobNote{{Code: "tags_unsupported", Lost: true, Text: "Title and other tags were left out: AAC does not support them."}}
+			return losses, make([]error, len(asks))
+		},
 		PreviewConversion: func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error) {
 			picture := api.Picture{Type: "image/png", Width: 1920, Height: 1080, Data: []byte("\x89PNG")}
 			return api.Preview{At: 90, Original: picture, Result: picture, CRF: 28}, nil

@@ -171,7 +171,7 @@ func (c call) withReplacing(to state.Conversion, ask *api.ConvertRequest) (state
 		return to, nil
 	case !ask.Temporary:
 		return to, state.InvalidField("replace", "works only with temporary: to replace files in your library, add a rule")
-	case ask.Estimate || len(ask.Subtitles) > 0:
+	case ask.Estimate || len(ask.Subtitles) > 0 || ask.ExternalSubtitles:
 		return to, state.InvalidField("replace", "cannot be combined with estimate or subtitles: leave them out")
 	case terms.MinSaving != nil && (*terms.MinSaving < 0 || *terms.MinSaving > 99):
 		return to, state.InvalidField("replace.min_saving_percent", "must be from 0 to 99")
@@ -182,34 +182,44 @@ func (c call) withReplacing(to state.Conversion, ask *api.ConvertRequest) (state
 	return to, nil
 }
 
-// conversions validates the parts of a request that do not depend on the file, and returns one conversion for each output.
-func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err error) {
-	if err := checkFields(&ask); err != nil {
-		return nil, err
-	}
+// common validates the parts of a request that depend neither on the file nor on the output.
+func (c call) common(ask *api.ConvertRequest) (common state.Conversion, err error) {
 	if err := c.View().CheckTempFiles(); ask.Temporary && err != nil {
-		return nil, err
+		return common, err
 	}
-	common := state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate, KeepsParts: ask.Temporary && c.Query("keep_parts") == "true"}
+	common = state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate, KeepsParts: ask.Temporary && c.Query("keep_parts") == "true"}
 	if common.Priority, err = c.priority(ask.Priority); err != nil {
-		return nil, err
+		return common, err
 	}
-	if common, err = c.withReplacing(common, &ask); err != nil {
-		return nil, err
+	if common, err = c.withReplacing(common, ask); err != nil {
+		return common, err
 	}
 	if common.Batch, err = c.batchID(ask.Batch); err != nil {
-		return nil, err
+		return common, err
 	}
 	common.OneOfMany = common.Batch != "" || c.Query("one_of_many") == "true"
 	if common.Metadata, err = metadataOf(ask.Metadata); err != nil {
-		return nil, err
+		return common, err
 	}
 	size := 0
 	for _, file := range ask.Subtitles {
 		common.Subtitles, size = append(common.Subtitles, state.SubtitleFile(file)), size+len(file.Data)
 	}
 	if size > api.MaxSubtitleBytes {
-		return nil, state.InvalidField("subtitles", "have more than %d MiB: send fewer", api.MaxSubtitleBytes>>20)
+		return common, state.InvalidField("subtitles", "have more than %d MiB: send fewer", api.MaxSubtitleBytes>>20)
+	}
+	common.TakesExternal = ask.ExternalSubtitles
+	return common, nil
+}
+
+// conversions validates the parts of a request that do not depend on the file, and returns one conversion for each output.
+func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err error) {
+	if err := checkFields(&ask); err != nil {
+		return nil, err
+	}
+	common, err := c.common(&ask)
+	if err != nil {
+		return nil, err
 	}
 	outputs, field := ask.Outputs, "preset"
 	if outputs == nil {
@@ -303,7 +313,7 @@ func (c call) queueJob(file string, conversion state.Conversion) (state.Job, err
 	if err != nil {
 		return state.Job{}, err
 	}
-	conversion.For = c.UserID()
+	conversion.For, conversion.External = c.UserID(), c.externalSubtitles(&m, conversion)
 	job, index, err := c.Convert(c.R().Context(), m, conversion)
 	if err != nil {
 		return state.Job{}, err

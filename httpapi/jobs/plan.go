@@ -92,6 +92,8 @@ func (c call) readDryRun(isSupported bool) (item state.Media, _ state.Conversion
 	if err != nil {
 		return item, state.Conversion{}, err
 	}
-	item, err = c.input(ask.InputFile, ask.Temporary)
+	if item, err = c.input(ask.InputFile, ask.Temporary); err == nil {
+		outputs[0].External = c.externalSubtitles(&item, outputs[0])
+	}
 	return item, outputs[0], err
 }

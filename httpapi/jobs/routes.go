@@ -33,6 +33,8 @@ type Server struct {
 	Preview     func(context.Context, state.Media, state.Conversion, api.PreviewQuery) (api.Preview, error)
 	Compare     func(ctx context.Context, job state.Job, input, result state.Media, q api.PreviewQuery) (api.Preview, error)
 	Estimate    func(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error)
+	Outcomes    func(*state.Media, []state.Conversion) (losses [][]api.JobNote, refusals []error)
+	Text        func(context.Context, *state.Media) ([]byte, error) // reads a subtitle file
 	Keep        func(context.Context, state.UserID, state.MediaID) (state.Media, uint64, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
@@ -202,6 +204,20 @@ func (s *Server) Routes() endpoint.Group {
 				More:  "Takes the same request as `/convert`, with one file and one output, and queues nothing.",
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3"},
 				Gives: api.ConversionPlan{},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/convert/outcomes",
+			Right:  auth.User,
+			Scope:  auth.Convert,
+			Handle: s.handle(call.outcomes),
+			Doc: doc{
+				ID:    "listOutcomes",
+				Text:  "See which outputs are possible for some files, and what each loses",
+				More:  "Takes the same request as `/convert`, with up to 1000 `outputs`, and queues nothing. Without files, it checks only the options.",
+				Takes: api.ConvertRequest{InputFiles: []string{"song.wav"}, Outputs: []api.Output{{OutputFormat: "aac"}}},
+				Gives: api.Outcomes{},
 			},
 		},
 		{

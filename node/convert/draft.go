@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
+	"strconv"
 
 	"malla/cluster/state"
 	"malla/node/convert/note"
@@ -48,6 +49,11 @@ type draft struct {
 
 // newDraft validates a conversion request. Its errors come from packages spec, plan and replace.
 func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
+	return draftWithFiles(item, ask, func() (subtitleFiles, error) { return readSubtitleFiles(item, ask) })
+}
+
+// draftWithFiles is like [newDraft] for drafts that share their subtitle files.
+func draftWithFiles(item state.Media, ask state.Conversion, files func() (subtitleFiles, error)) (*draft, error) {
 	request, err := parseRequest(ask)
 	if err == nil && item.Within != nil {
 		request, err = request.ForRange(item.Within.Seconds())
@@ -56,7 +62,12 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 		return nil, err
 	}
 	info, d := probe.InfoOf(item.Content), &draft{estimate: ask.Estimate, oneOfMany: ask.OneOfMany}
-	if d.subtitles, err = readSubtitleFiles(item, info, request.Format, ask.Subtitles); err != nil {
+	if request.Format.Kind == media.Video {
+		d.subtitles, err = files()
+	} else if len(ask.Subtitles) > 0 {
+		err = state.InvalidField("subtitles", "cannot be added to %s: choose a video format, or leave them out", request.Format.Name)
+	}
+	if err != nil {
 		return nil, err
 	}
 	info.Streams = append(info.Streams, d.subtitles.tracks...)
@@ -76,6 +87,9 @@ func (d *draft) describe(item state.Media) error {
 		return err
 	}
 	d.recipe, d.needs, d.notes = d.plan.Recipe()+d.subtitles.recipeWord(), d.plan.Needs().Bits(), d.plan.Notes()
+	if n := d.subtitles.leftOut; n > 0 {
+		d.notes = append(d.notes, note.SubtitleFilesLeftOut.With(strconv.Itoa(n)))
+	}
 	if r := d.replacement; r != nil {
 		d.recipe += fmt.Sprintf(" replaces=%d,%t", r.MaxPercent, r.AllowsHelpers)
 	}

@@ -3,6 +3,7 @@ package convert
 import (
 	"context"
 	"encoding/json"
+	"sync"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -33,9 +34,62 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 	return shown, err
 }
 
+// Outcomes returns for each conversion of an item what it is sure to lose, or why it is refused. They must have the same subtitle files.
+// It reads no media, so a conversion can still be refused for what only samples show. Without an item, it checks only the options.
+func (p *Planner) Outcomes(item *state.Media, asks []state.Conversion) (losses [][]api.JobNote, refusals []error) {
+	losses, refusals = make([][]api.JobNote, len(asks)), make([]error, len(asks))
+	if item == nil {
+		for i, ask := range asks {
+			refusals[i] = p.checkOptions(ask)
+		}
+		return losses, refusals
+	}
+	files := sync.OnceValues(func() (subtitleFiles, error) { return readSubtitleFiles(*item, asks[0]) })
+	for i, ask := range asks {
+		d, err := draftWithFiles(*item, ask, files)
+		if err == nil {
+			err = p.fitMesh(*item, d)
+		}
+		if err != nil {
+			refusals[i] = UserError(err)
+			continue
+		}
+		for _, n := range append(d.notes, d.plan.ChannelNotes()...) {
+			if n.Lost {
+				losses[i] = append(losses[i], api.JobNote(n))
+			}
+		}
+	}
+	return losses, refusals
+}
+
+// checkOptions returns why the mesh could convert no typical file as requested.
+func (p *Planner) checkOptions(ask state.Conversion) error {
+	r, err := parseRequest(ask)
+	if err != nil {
+		return UserError(err)
+	}
+	if _, err := p.AsPreset(ask); err != nil {
+		return err
+	}
+	return p.checkEncoders(r)
+}
+
+// fitMesh is the part of [Planner.prepare] that depends on the nodes, and waits for nothing.
+func (p *Planner) fitMesh(item state.Media, d *draft) error {
+	if err := p.fitLevel(d); err != nil || p.cfg.Encoders == nil {
+		return err
+	}
+	d.plan = d.plan.With(d.plan.ForEncoders(p.cfg.Encoders()))
+	if err := d.describe(item); err != nil {
+		return err
+	}
+	return p.fitEncoders(d)
+}
+
 func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 	shown := api.PlannedTrack{
-		Type: t.Kind(), Number: plan.TrackNumber(p.Input, t), Default: t.Default, Forced: t.Forced,
+		Type: t.Kind(), Number: plan.TrackNumber(p.Input, t), Default: t.Default, Forced: t.Forced, FromFile: t.IsFile(),
 		Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
 		Action: string(t.Action), Reason: t.Reason.Code, ReasonText: t.Reason.Text,
 	}

@@ -1,10 +1,12 @@
 package convert
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -38,4 +40,24 @@ func (p *Planner) fitEncoders(d *draft) error {
 		d.recipe += " encoder=replaced" // a complete FFmpeg must not reuse the output
 	}
 	return nil
+}
+
+// standIns maps encoders to those that can take their place.
+var standIns = map[string]string{spec.X264.Name: ffmpeg.SoftwareH264, spec.SVTAV1.Name: spec.AOMAV1.Name}
+
+// checkEncoders refuses a request for which no node, running or not, has the encoders.
+func (p *Planner) checkEncoders(r spec.Request) error {
+	if p.cfg.Encoders == nil {
+		return nil
+	}
+	nodes, names := p.cfg.Encoders(), r.Encoders()
+	if p.cfg.Absent != nil {
+		nodes = slices.Concat(nodes, p.cfg.Absent())
+	}
+	missing := ffmpeg.MissingEncoders(ffmpeg.EncoderBits(names), nodes)
+	names[0] = cmp.Or(standIns[names[0]], names[0])
+	if missing == "" || ffmpeg.MissingEncoders(ffmpeg.EncoderBits(names), nodes) == "" {
+		return nil
+	}
+	return state.InvalidField("output_format", "%s", missing)
 }

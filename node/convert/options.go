@@ -22,14 +22,8 @@ import (
 // that all its tasks agree.
 func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draft) error {
 	asked := d.plan.Options
-	if level := p.cfg.State.View().Level(); level < state.PreserveLevel {
-		d.plan = d.plan.With(d.plan.WithoutPreserve(level))
-	}
-	if err := checkLevel(p.cfg.State.View().Level(), d.plan.Request); err != nil {
+	if err := p.fitLevel(d); err != nil {
 		return err
-	}
-	if d.subtitles.tracks != nil && p.cfg.State.View().Level() < state.FilmLevel {
-		return state.InvalidField("subtitles", "need format level %d: finish the upgrade of all nodes first", state.FilmLevel)
 	}
 	if err := p.findBars(ctx, item, d); err != nil {
 		return UserError(err)
@@ -56,6 +50,21 @@ func (p *Planner) resolveOptions(ctx context.Context, item *state.Media, d *draf
 	}
 	d.notes = append(d.notes, seen...)
 	return UserError(err)
+}
+
+// fitLevel adapts a conversion to the format level of the mesh, or refuses it.
+func (p *Planner) fitLevel(d *draft) error {
+	level := p.cfg.State.View().Level()
+	if level < state.PreserveLevel {
+		d.plan = d.plan.With(d.plan.WithoutPreserve(level))
+	}
+	if err := checkLevel(level, d.plan.Request); err != nil {
+		return err
+	}
+	if d.subtitles.tracks != nil && level < state.FilmLevel {
+		return state.InvalidField("subtitles", "need format level %d: finish the upgrade of all nodes first", state.FilmLevel)
+	}
+	return nil
 }
 
 // checkLevel refuses options that some nodes of the mesh may not know.

@@ -25,46 +25,64 @@ import (
 
 // subtitleFiles holds such tracks.
 type subtitleFiles struct {
-	tracks []media.Stream
-	texts  []byte
+	tracks  []media.Stream
+	texts   []byte
+	leftOut int // external files that cannot be used
 }
 
-// readSubtitleFiles validates the subtitle files for an item.
-func readSubtitleFiles(item state.Media, info media.Info, to spec.Format, files []state.SubtitleFile) (s subtitleFiles, err error) {
-	film, _ := info.Video()
-	switch {
-	case len(files) == 0:
+// readSubtitleFiles validates the subtitle files of a request for an item. External ones come first, so that their tracks keep their
+// numbers when the user adds a file.
+func readSubtitleFiles(item state.Media, ask state.Conversion) (s subtitleFiles, err error) {
+	if len(ask.External)+len(ask.Subtitles) == 0 {
 		return s, nil
-	case to.Kind != media.Video:
-		return s, state.InvalidField("subtitles", "cannot be added to %s: choose a video format, or leave them out", to.Name)
-	case len(files) > spec.MaxSubtitles || len(files)+len(info.Streams) > media.MaxStreams:
+	}
+	info := probe.InfoOf(item.Content)
+	room := min(spec.MaxSubtitles, media.MaxStreams-len(info.Streams)) - len(ask.Subtitles)
+	if room < 0 {
 		return s, state.InvalidField("subtitles", "are too many: a result can have %d subtitle tracks", spec.MaxSubtitles)
 	}
 	var texts []string
-	for i, file := range files {
+	for i, file := range slices.Concat(ask.External, ask.Subtitles) {
 		name := path.Base(strings.ReplaceAll(file.Name, `\`, "/"))
-		named := sidecar.TrackFromSuffix(item.FileName(), name)
-		if _, beside := sidecar.TrackOf(item.FileName(), name, false); !beside { // its name is that of some release
-			named.Title = ""
-		}
-		text, codec, err := sidecar.TrackText(file.Data, named.Language, film.FPS, time.Duration(info.Duration*float64(time.Second)))
-		if err != nil {
+		track, text, err := readSubtitleFile(item, info, name, file.Data)
+		switch isExternal := i < len(ask.External); {
+		case isExternal && (err != nil || len(texts) == room):
+			s.leftOut++
+		case err != nil:
 			return s, state.InvalidField("subtitles", "cannot use %q: %v", media.Text(name).Line(media.MaxTitleBytes), err)
+		default:
+			track.Index = media.FirstFileTrack + len(texts)
+			s.tracks, texts = append(s.tracks, track), append(texts, text)
 		}
-		track := media.Stream{
-			Index: media.FirstFileTrack + i, Type: "subtitle", Codec: codec, Start: film.Start, Default: named.Default,
-			Title: media.Text(named.Title).Line(media.MaxTitleBytes), Traits: media.Traits{Forced: named.Forced, HearingImpaired: named.Hearing},
-		}
-		if base, sure := language.Make(named.Language).Base(); sure == language.Exact {
-			track.Language = base.ISO3()
-			if strings.Contains(named.Language, "-") { // many players show only the name and the three letters
-				track.FullLanguage, track.Title = named.Language, cmp.Or(track.Title, named.Language)
-			}
-		}
-		s.tracks, texts = append(s.tracks, track), append(texts, text)
 	}
-	s.texts, err = json.Marshal(texts)
+	if texts != nil {
+		s.texts, err = json.Marshal(texts)
+	}
 	return s, err
+}
+
+// readSubtitleFile returns the track of one file, without its index.
+func readSubtitleFile(item state.Media, info media.Info, name string, data []byte) (track media.Stream, text string, err error) {
+	film, _ := info.Video()
+	named := sidecar.TrackFromSuffix(item.FileName(), name)
+	if _, beside := sidecar.TrackOf(item.FileName(), name, false); !beside { // its name is that of some release
+		named.Title = ""
+	}
+	text, codec, err := sidecar.TrackText(data, named.Language, film.FPS, time.Duration(info.Duration*float64(time.Second)))
+	if err != nil {
+		return track, "", err
+	}
+	track = media.Stream{
+		Type: "subtitle", Codec: codec, Start: film.Start, Default: named.Default,
+		Title: media.Text(named.Title).Line(media.MaxTitleBytes), Traits: media.Traits{Forced: named.Forced, HearingImpaired: named.Hearing},
+	}
+	if base, sure := language.Make(named.Language).Base(); sure == language.Exact {
+		track.Language = base.ISO3()
+		if strings.Contains(named.Language, "-") { // many players show only the name and the three letters
+			track.FullLanguage, track.Title = named.Language, cmp.Or(track.Title, named.Language)
+		}
+	}
+	return track, text, nil
 }
 
 // storeSubtitles stores the texts of a draft's subtitle files, and describes them for its job. It returns nil if there are none.

@@ -36,6 +36,11 @@ func indexOf(v *state.View, m *state.Media) *state.Media {
 	return nil
 }
 
+// HasVobSub reports whether a video has such subtitles beside it.
+func HasVobSub(v *state.View, film *state.Media) bool {
+	return film.Folder != "" && indexOf(v, film) != nil
+}
+
 // ProblemOf returns a message for users about what is wrong with a file, or "": a cue sheet that
 // yields no songs, an age rating that cannot be read, or subtitles that cannot be shown. For a video, it only mentions such subtitles
 // if there are no others.

@@ -20,6 +20,7 @@ var (
 	SubtitlesUnreadable  = loss("subtitles_unreadable", "{count:subtitle track} left out ({tracks}): malla cannot read this codec.")
 	TooManySubtitles     = loss("too_many_subtitles", "{count:subtitle track} left out ({tracks}): at most {limit} are kept.")
 	SubtitlesMissing     = loss("subtitles_missing", "{count:subtitle track} left out.")
+	SubtitleFilesLeftOut = loss("subtitle_files_left_out", "{count:subtitle file} left out: malla adds only text subtitles that it can read.")
 	AttachmentsDropped   = loss("attachments_dropped", "{count:attached file} left out.")
 	AttachmentsMissing   = loss("attachments_missing", "{count:font or other attached file} left out.")
 	DataDropped          = loss("data_dropped", "{count:data track} left out.")

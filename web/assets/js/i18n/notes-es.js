@@ -16,6 +16,7 @@ export const notes = {
   subtitles_unreadable: 'Pistas de subtítulos omitidas: {count} ({tracks}). malla no puede leer este códec.',
   too_many_subtitles: 'Pistas de subtítulos omitidas: {count} ({tracks}). Se conservan {limit} como máximo.',
   subtitles_missing: 'Pistas de subtítulos omitidas: {count}.',
+  subtitle_files_left_out: 'Archivos de subtítulos omitidos: {count}. malla solo añade subtítulos de texto que puede leer.',
   attachments_dropped: 'Archivos adjuntos omitidos: {count}.',
   attachments_missing: 'Fuentes u otros archivos adjuntos omitidos: {count}.',
   data_dropped: 'Pistas de datos omitidas: {count}.',
