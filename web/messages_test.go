@@ -2,52 +2,128 @@ package web
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"malla/httpapi/problem"
 	"malla/node/nodetest/suite"
 )
 
-// goSource returns the text of the nodes' Go files, without tests.
-func goSource(t *testing.T) string {
-	t.Helper()
-	var all strings.Builder
-	for _, dir := range []string{"../cluster", "../httpapi", "../node"} {
-		tree := os.DirFS(dir)
-		err := fs.WalkDir(tree, ".", func(name string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
-				return err
-			}
-			text, err := fs.ReadFile(tree, name)
-			all.Write(text)
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	return all.String()
+// anyOf matches a text in which one of the expressions does.
+func anyOf(expressions ...string) *regexp.Regexp {
+	return regexp.MustCompile(strings.Join(expressions, "|"))
 }
 
-// A message that is reworded in Go would silently stay English on the page.
-func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
-	suite.Slow(t)
-	source, verb := goSource(t), regexp.MustCompile(`%(\.\d)?[sqdf]`)
-	entries := regexp.MustCompile(`(?m)^  '((?:[^'\\]|\\.)*)':\s+'((?:[^'\\]|\\.)*)',$`).FindAllStringSubmatch(sources(t, ".js")["assets/js/i18n/messages-es.js"], -1)
-	if len(entries) < 100 {
-		t.Fatalf("got %d messages, want at least 100", len(entries))
+var (
+	// shownFiles say what the page shows about conversions, rules, presets, uploads, nodes and folders.
+	shownFiles = anyOf(
+		`^node/(convert|ffmpeg|rules|probe|ingest|uploads|folders|filecheck|filefilter|originals|webhooks|cards|offline)/`,
+		`^node/(checks|drain|folder_\w+|free_space|offline_mode|remove_node|shrink|waiting_reason|library/(folders|jobs|pins|rule_\w+)|media/index\w*)\.go`,
+		`^httpapi/(jobs|uploads|nodes|sources|checks|webhooks|zones|problem)/`,
+		`^cluster/schedule/`,
+		`^cluster/state/(attempts|conver\w+|deliveries|early_input|encoder_\w+|folder\w*|helpers|jobs?\w*|join_codes|level|node_pause|output_\w+)\.go`,
+		`^cluster/state/(pins|presets|redo_parts|rule_\w+|served_\w+|sources|stages|tasks|temp_files|trash_hold|uploads|webhooks)\.go`,
+	)
+	// Notes and reasons have codes. The log of a job stays in English, like FFmpeg's lines in it and the API reference.
+	otherFiles = anyOf(`^node/convert/note/`, `^node/convert/plan/reasons\.go`, `^httpapi/jobs/log\.go`, `/routes\w*\.go`)
+	// shownErrors are the files whose plain errors reach users. Others reach only the log.
+	shownErrors = anyOf(`^node/convert/(spec|replace|survey)/`, `^node/originals/originals\.go`, `^node/folders/replaceable\.go`)
+
+	// notShown are the surroundings of texts for logs, for the API reference and for matching, and of those that have a key in the dictionary.
+	notShown = anyOf(
+		`(?i)log\w*(\(.*\))?\.(Debug|Info|Warn|Error|Log)`, `^(panic|Log)$`,
+		`^(Doc|doc|endpoint\.\w+)$`,
+		`^(regexp\.|strings\.(Fields|Contains|Has|Cut|TrimPrefix|Replace))`,
+		`^(Label|Hint|Meaning|formats|purposes)$`,
+	)
+	// notMessages read like messages, but are names, keys, or parts that are only used within a longer text.
+	notMessages = anyOf(`^(of rules|with files|shell of a node, %s|of its own: %s)$`, `^(job\.completed|video_codec), `, `^%s % of its size`, `\n$`)
+
+	refusal  = anyOf(`^(state\.)?(Errorf|InvalidField)$`)
+	prose    = anyOf(`(?i)(^| )(the|an?|is|are|was|has|have|be|must|cannot|not|no|it|its|of|to|for|with|and|or|on|in|at|from|would|too|this|these|only|omit) `)
+	sentence = regexp.MustCompile(`^[A-Z].* .*\.( %s)?$`)
+
+	verb = regexp.MustCompile(`%[+#]?[\d.]*[sqdfgvw]`)
+)
+
+// isShown reports whether the page may show a text.
+func (text sourceText) isShown() bool {
+	if !shownFiles.MatchString(text.file) || otherFiles.MatchString(text.file) || slices.ContainsFunc(text.within, notShown.MatchString) {
+		return false
 	}
-	for _, entry := range entries {
-		format := strings.ReplaceAll(entry[1], `\'`, `'`)
-		if !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
+	isError := slices.Contains(text.within, "errors.New") || slices.Contains(text.within, "fmt.Errorf")
+	if isError && !shownErrors.MatchString(text.file) {
+		return false
+	}
+	if notMessages.MatchString(text.format) {
+		return false
+	}
+	if strings.HasPrefix(text.file, "node/ffmpeg/") { // it also has FFmpeg's own words, but tells users in sentences
+		return sentence.MatchString(text.format)
+	}
+	isRefusal := len(text.within) > 0 && refusal.MatchString(text.within[0]) && strings.Count(text.format, " ") > 1
+	return isRefusal || prose.MatchString(text.format) || sentence.MatchString(text.format)
+}
+
+// shape returns a format with the same verb for every value.
+func shape(format string) string {
+	return verb.ReplaceAllString(strings.ReplaceAll(format, "%%", "%"), "%s")
+}
+
+// spanishMessages returns the translations of the nodes' messages: format -> text.
+func spanishMessages(t *testing.T) map[string]string {
+	t.Helper()
+	all, entry := map[string]string{}, regexp.MustCompile(`(?m)^  '((?:[^'\\]|\\.)*)':\s+'((?:[^'\\]|\\.)*)',$`)
+	for name, text := range sources(t, ".js") {
+		if !strings.HasPrefix(name, "assets/js/i18n/messages-") {
+			continue
+		}
+		for _, found := range entry.FindAllStringSubmatch(text, -1) {
+			format := strings.NewReplacer(`\'`, `'`, `\n`, "\n").Replace(found[1])
+			if _, twice := all[format]; twice {
+				t.Errorf("%q is translated twice", format)
+			}
+			all[format] = found[2]
+		}
+	}
+	return all
+}
+
+// A message that is new or reworded in Go would silently be English on the Spanish page. Its translation goes into i18n/messages-*.js.
+func TestMessagesOfTheNodesAreTranslated(t *testing.T) {
+	suite.Slow(t)
+	messages, translated := spanishMessages(t), map[string]bool{}
+	for format := range messages {
+		translated[shape(format)] = true
+	}
+
+	said, missing, shown := map[string]bool{}, []string{}, 0
+	for _, text := range sourceTree(t).texts() {
+		said[shape(text.format)] = true
+		if !text.isShown() {
+			continue
+		}
+		shown++
+		if !translated[shape(text.format)] {
+			missing = append(missing, fmt.Sprintf("%s: %q", text.file, text.format))
+		}
+	}
+	if shown < 500 {
+		t.Errorf("found %d messages for users, want at least 500", shown)
+	}
+	if len(missing) > 0 {
+		t.Errorf("these messages have no Spanish text:\n%s", strings.Join(slices.Compact(slices.Sorted(slices.Values(missing))), "\n"))
+	}
+
+	for format, text := range messages {
+		if !said[shape(format)] {
 			t.Errorf("no node says %q", format)
 		}
-		for _, n := range references(entry[2], `\{(\d)\}`) {
-			if values := len(verb.FindAllString(format, -1)); int(n[0]-'0') > values {
+		for _, n := range references(text, `\{\+?(\d)\}`) {
+			if values := strings.Count(shape(format), "%s"); int(n[0]-'0') > values {
 				t.Errorf("the translation of %q has {%s}, want at most {%d}", format, n, values)
 			}
 		}
@@ -83,6 +159,47 @@ func TestIdleReasonsAreTranslated(t *testing.T) {
 			got := slices.DeleteFunc(references(texts, entry), func(code string) bool { return code == "text" })
 			if len(codes) == 0 || !slices.Equal(got, codes) {
 				t.Errorf("%s, %s: got %v, want %v", language, entry, got, codes)
+			}
+		}
+	}
+}
+
+// The page has a text for each code that it shows. TestBothLanguagesSayEverything checks that it is in Spanish too.
+func TestCodesOfTheNodesHaveTexts(t *testing.T) {
+	suite.Slow(t)
+	tree, keys := sourceTree(t), []string{}
+	for name, text := range sources(t, ".js") {
+		if strings.HasPrefix(name, "assets/js/i18n/es") {
+			keys = append(keys, references(text, `(?m)^  '([^']+)':`)...)
+		}
+	}
+	var problems []string
+	for _, kind := range problem.Kinds() {
+		problems = append(problems, kind.Name)
+	}
+
+	for _, row := range []struct {
+		prefix string
+		codes  []string
+		except string // codes that the page says in another way
+	}{
+		{"task.kind.", tree.codes("cluster/state", "TaskKind", ""), "segment"},
+		{"task.state.", tree.codes("cluster/state", "TaskState", ""), ""},
+		{"task.cause.", tree.codes("cluster/state", "Cause", ""), ""},
+		{"takeover.cause.", tree.codes("cluster/state", "Cause", ""), ""},
+		{"jobs.step.", tree.codes("httpapi/api", "", "Step"), "upload encode"},
+		{"jobs.phase.", tree.codes("node/ffmpeg", "Phase", ""), ""},
+		{"tracks.action.", tree.codes("node/convert/plan", "Action", ""), "encode"},
+		{"graphics.step.", tree.codes("httpapi/api", "CardStep", ""), ""},
+		{"graphics.cure.", tree.codes("httpapi/api", "CureCode", ""), ""},
+		{"problem.", problems, ""},
+	} {
+		if len(row.codes) == 0 {
+			t.Errorf("%s: found no codes", row.prefix)
+		}
+		for _, code := range row.codes {
+			if !slices.Contains(keys, row.prefix+code) && !slices.Contains(strings.Fields(row.except), code) {
+				t.Errorf("%s%s has no Spanish text", row.prefix, code)
 			}
 		}
 	}

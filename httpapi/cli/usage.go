@@ -14,7 +14,7 @@ import (
 // UsageCmd shows the user's usage and limits.
 type UsageCmd struct {
 	Remote
-	DeleteTemporary bool `help:"First delete your temporary files: those of malla transcode, and those dropped on Conversions."`
+	DeleteTemporary bool `help:"First delete your temporary files: those of malla transcode, and those dropped on the Convert page."`
 }
 
 // Help is shown by --help.

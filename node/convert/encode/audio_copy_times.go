@@ -34,23 +34,24 @@ func (e *Encoder) checkCopiedTimes(ctx context.Context, a attempt) error {
 			priming = check.MaxUneven
 		}
 		clock, err := e.readAudioClock(ctx, a, sound)
+		track := note.TrackName(note.Track("audio", i, len(sounds)))
 		why, cure := "", "Choose mkv, or convert"
 		switch {
 		case err != nil:
 			return err
 		case mayHide && clock.rewinds:
-			why, cure = "has parts that the file hides", "Convert"
+			why, cure = track+" has parts that the file hides", "Convert"
 		case mayHide && into != media.MOV && clock.first < sound.Start-priming:
-			why, cure = "begins with a part that the file hides", "Choose mov or mp4, or convert"
+			why, cure = track+" begins with a part that the file hides", "Choose mov or mp4, or convert"
 		case gapless && clock.drift > check.MaxUneven:
-			why = "has gaps or overlaps"
+			why = track + " has gaps or overlaps"
 		case into == media.AVI && math.Abs(clock.first-a.Info.Main().Start) > check.MaxUneven:
-			why = "does not start with the video"
+			why = track + " does not start with the video"
 		default:
 			continue
 		}
-		return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: fmt.Sprintf("%s %s, so it cannot be copied into %s. %s it without the audio_codec copy.",
-			note.TrackName(note.Track("audio", i, len(sounds))), why, strings.ToUpper(a.plan.Format.Name), cure)}
+		return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: fmt.Sprintf("%s, so it cannot be copied into %s. %s it without the audio_codec copy.",
+			why, strings.ToUpper(a.plan.Format.Name), cure)}
 	}
 	return nil
 }

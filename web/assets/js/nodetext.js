@@ -1,35 +1,21 @@
 // @ts-check
 // Translates the English messages of the nodes, such as the details of errors.
 
-import { has, nodeTexts, t } from './i18n.js';
+import { currentLanguage, has, nodeTexts, t } from './i18n.js';
+import { translate } from './translate.js';
 
-const verb = /%(?:\.\d)?[sqdf]/g; // of a Go format
-const longest = 2000; // characters of a message
+/** Rows are redrawn often, with the same messages. @type {Map<string, string>} */
+const recent = new Map();
+const mostRecent = 1000;
 
-/** @type {Map<string, RegExp>} */
-const patterns = new Map(); // by format
-
-/** @param {string} format */
-function patternOf(format) {
-  const pattern = patterns.get(format) ?? new RegExp(`^${format.split(verb).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('(.+?)')}$`, 's');
-  patterns.set(format, pattern);
-  return pattern;
-}
-
-/**
- * A message in the language of the page; '' if there is no translation.
- * @param {string} message
- * @returns {string}
- */
+/** A message in the language of the page; '' if there is no translation. @param {string} message */
 export function translated(message) {
-  const { messages = {} } = nodeTexts();
-  if (message.length > longest) return '';
-  if (Object.hasOwn(messages, message)) return messages[message];
-  for (const [format, text] of Object.entries(messages)) {
-    const found = format.includes('%') && patternOf(format).exec(message);
-    if (found) return text.replace(/\{(\d)\}/g, (_, n) => localised(found[n]));
-  }
-  return '';
+  const { messages } = nodeTexts();
+  if (!messages) return '';
+  if (recent.size > mostRecent) recent.clear();
+  const key = `${currentLanguage()} ${message}`;
+  if (!recent.has(key)) recent.set(key, translate(messages, message));
+  return recent.get(key) ?? '';
 }
 
 /** A message in the language of the page, or else as it is. @type {(message: string) => string} */

@@ -64,5 +64,5 @@ export function remarks(job) {
   if (job.status === 'processing') said.push(...(job.idle_nodes ?? []).map((idle) => idleText(idle.node, idle)));
   if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
   else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
-  return [...said, ...(job.note_details?.filter((note) => !isFlawNote(job, note)).map(noteText) ?? job.notes ?? [])];
+  return [...said, ...(job.note_details?.filter((note) => !isFlawNote(job, note)).map(noteText) ?? job.notes?.map(localised) ?? [])];
 }

@@ -92,7 +92,7 @@ async function openDetails(id, changed) {
         value: rule.max_bytes ? String(rule.max_bytes / gigabyte) : '',
       }),
       rule.problems && h('ul', { class: 'small refused', id: 'rule-problems' },
-        rule.problems.map(({ media_id: key, path, reason }) => h('li', { key }, h('strong', null, h('bdi', null, path)), ` ${reason}`))),
+        rule.problems.map(({ media_id: key, path, reason }) => h('li', { key }, h('strong', null, h('bdi', null, path)), ` ${localised(reason)}`))),
       rule.problems && h(Button, { id: 'rule-retry', icon: 'refresh', run: retry }, t('rules.retry'))),
   });
 }

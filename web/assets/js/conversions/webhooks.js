@@ -12,6 +12,7 @@ import { byId } from '../ui/dom.js';
 import { dateTime, decimal } from '../format.js';
 import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { Secret } from '../ui/secret.js';
 import { usePolled } from '../polled.js';
 import { user } from '../state.js';
@@ -65,7 +66,7 @@ function Deliveries({ id }) {
       list.items.value?.map((one) => h('li', { key: one.number, class: 'node-row', 'data-delivery': one.number, 'data-status': one.status },
         h('div', { class: 'grow' },
           h('div', { class: 'name' }, one.event, h('span', { class: `badge ${badgeClasses[one.status] ?? ''}` }, t('webhooks.status.' + one.status))),
-          h('p', { class: 'small muted' }, [dateTime(one.created_at), one.response_status && `HTTP ${one.response_status}`, one.error,
+          h('p', { class: 'small muted' }, [dateTime(one.created_at), one.response_status && `HTTP ${one.response_status}`, localised(one.error ?? ''),
             one.error && one.next_attempt_at && t('webhooks.next', { time: dateTime(one.next_attempt_at) })].filter(Boolean).join(' · '))),
         h(Button, { class: 'compact', action: 'repeat', run: () => send(api.repeatDelivery(id, one.number)) }, t('webhooks.repeat'))))));
 }

@@ -1,8 +1,23 @@
 // @ts-check
-// Spanish for the messages of the nodes, which are in English. A key is the format in the Go source, and {1} stands for its first value.
-// A test checks that the nodes have each of them. The first key that matches counts.
+// Spanish for the messages of the nodes, which are in English. A key is the format in the Go source; in a sum of strings, %s stands for each
+// value. In a text, {1} is the first value as it is, and {+1} is that value translated, for one that is a message itself. See translate.js.
+// TestMessagesOfTheNodesAreTranslated compares the keys with the Go source, and lists what is missing.
+
+import jobs from './messages-jobs-es.js';
+import mesh from './messages-mesh-es.js';
+import { trackNames } from './notes-es.js';
+import options from './messages-options-es.js';
+import requests from './messages-requests-es.js';
+import rules from './messages-rules-es.js';
 
 export const messages = {
+  ...jobs,
+  ...mesh,
+  ...options,
+  ...requests,
+  ...rules,
+  ...trackNames,
+
   // Accounts
   'the name %q is taken: choose another': 'el nombre {1} ya existe: elige otro',
   'no such user': 'ese usuario no existe',
@@ -159,9 +174,9 @@ export const messages = {
   'the disk of this folder is disconnected': 'el disco de esta carpeta está desconectado',
   'the disk mounted at %s is disconnected': 'el disco montado en {1} está desconectado',
   'the folder is empty: is its disk connected?': 'la carpeta está vacía: ¿está conectado su disco?',
-  'the folder cannot be read: %s': 'no se puede leer la carpeta: {1}',
-  '%d files are not in the library, such as %s: %s': '{1} archivos no están en la biblioteca, como {2}: {3}',
-  '%s is not in the library: %s': '{1} no está en la biblioteca: {2}',
+  'the folder cannot be read: %s': 'no se puede leer la carpeta: {+1}',
+  '%d files are not in the library, such as %s: %s': '{1} archivos no están en la biblioteca, como {2}: {+3}',
+  '%s is not in the library: %s': '{1} no está en la biblioteca: {+2}',
 
   // Settings and nodes
   'must be 0 or more, or null for no limit': 'debe ser 0 o más, o quedar en blanco para no limitarlo',
@@ -201,7 +216,7 @@ export const messages = {
   'no such batch': 'ese lote no existe',
   'this batch has no results: they are not ready, were deleted, or have expired':
     'este lote no tiene resultados: no están listos, se eliminaron o han caducado',
-  'that works once all nodes are upgraded: %s': 'eso funcionará cuando todos los nodos estén actualizados: {1}',
+  'that works once all nodes are upgraded: %s': 'eso funcionará cuando todos los nodos estén actualizados: {+1}',
   'there are %d join codes already: use one code for several nodes, or revoke some': 'ya hay {1} códigos: usa uno para varios nodos, o revoca algunos',
   '%s is the last node that is not being drained: its chunks would have nowhere to go':
     '{1} es el último nodo que no se está vaciando: sus datos no tendrían adónde ir',
@@ -218,7 +233,7 @@ export const messages = {
   'no node of this mesh has a hardware encoder for this codec: omit this option':
     'ningún nodo tiene un codificador por hardware para este códec: quita esta opción',
   'no node of this mesh has a hardware encoder for this codec: omit this option, or run malla doctor. %s':
-    'ningún nodo tiene un codificador por hardware para este códec: quita esta opción o ejecuta malla doctor. {1}',
+    'ningún nodo tiene un codificador por hardware para este códec: quita esta opción o ejecuta malla doctor. {+1}',
   'no graphics card of this mesh encodes this codec with 10 bits: choose auto, or the video_bit_depth 8':
     'ninguna tarjeta gráfica codifica este códec con 10 bits: elige auto, u 8 bits',
   'the graphics cards are still being tested: try again in a minute': 'las tarjetas gráficas aún están en pruebas: inténtalo de nuevo en un minuto',
@@ -231,7 +246,7 @@ export const messages = {
   '%s cannot hold track %s (%s); choose mkv, or use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',
   'must be later than from': 'debe ser posterior al inicio',
   'the file is %.1f s long; choose an earlier time': 'el archivo dura {1} s: elige un momento anterior',
-  '%s or leave it out': '{1}, o déjalo vacío',
+  '%s or leave it out': '{+1}, o déjalo vacío',
   'the file has no subtitle track; omit this option': 'el archivo no tiene subtítulos: quita esta opción',
   'the file has no such subtitle track; choose one of %s': 'el archivo no tiene esos subtítulos: elige entre {1}',
   'leaves too little of %d×%d pixels; choose smaller numbers': 'deja muy poco de {1}×{2} píxeles: elige números menores',
@@ -334,7 +349,7 @@ export const messages = {
   'several nodes died while they worked on this file, so it is not tried on the others':
     'varios nodos se cayeron mientras trabajaban en este archivo, así que no se intenta en los demás',
   'the converter crashed on this file more than once, so it is not tried on the other nodes: %s':
-    'el conversor falló más de una vez con este archivo, así que no se intenta en otros nodos: {1}',
+    'el conversor falló más de una vez con este archivo, así que no se intenta en otros nodos: {+1}',
   'the node that ran it is gone': 'su nodo ya no responde',
   'its node could not be reached': 'no se pudo contactar con su nodo',
   'its node was paused': 'su nodo se puso en pausa',
@@ -390,4 +405,20 @@ export const fields = {
   input_file: 'Archivo',
   file: 'Archivo',
   url: 'URL',
+  priority: 'Prioridad',
+  output_name: 'Nombre del resultado',
+  options: 'Opciones',
+  purpose: 'Ajuste',
+  playlist: 'Lista',
+  subtitles: 'Subtítulos',
+  codecs: 'Códecs',
+  min_ssim: 'SSIM mínimo',
+  min_height: 'Altura mínima',
+  max_height: 'Altura máxima',
+  next_episodes: 'Próximos episodios',
+  replace: 'Reemplazar',
+  allow_replace: 'Permitir reemplazar',
+  copies: 'Copias',
+  node: 'Nodo',
+  events: 'Eventos',
 };

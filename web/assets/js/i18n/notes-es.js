@@ -125,3 +125,9 @@ export const notes = {
 
 /** For the argument track. A number may follow. */
 export const tracks = { video: 'La pista de vídeo', audio: 'La pista de audio', subtitle: 'La pista de subtítulos' };
+
+/** The results of note.TrackName, as parts of other messages. */
+export const trackNames = Object.fromEntries(Object.entries(tracks).flatMap(([kind, name]) => [
+  [`the ${kind} track`, name.toLowerCase()],
+  [`${kind} track %d`, `${name.toLowerCase()} {1}`],
+]));

@@ -17,6 +17,7 @@ import { Heart } from './favourite.js';
 import { Hero, People, useAbout } from './hero.js';
 import { HowItPlays } from '../player/playbackinfo.js';
 import { t } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { keys } from '../ui/listkeys.js';
 import { Keep } from './device.js';
 import { allOf, keepForLater, useFilm } from './lists.js';
@@ -67,7 +68,7 @@ export function FilmPage({ id, file }) {
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
     trouble && h('p', { class: 'notice warn' }, trouble),
     isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${t('sync.hint.changes')}`),
-    film.problem && h('p', { class: 'notice', id: 'film-problem' }, film.problem),
+    film.problem && h('p', { class: 'notice', id: 'film-problem' }, localised(film.problem)),
     h(Versions, { item: film, ...versionActions }),
     film.thumbs && h(Scenes, { key: film.id, film }),
     h('div', { class: 'notes' }, h(HowFilmPlays, { film }), h(People, { about }),

@@ -12,6 +12,7 @@ import { openConvert } from '../conversions/convert.js';
 import { bytes } from '../format.js';
 import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { Items } from './itemlist.js';
 import { asideOf, folderList, refresh, useFolder, useLatest } from './lists.js';
 import { download, saveFrom } from '../media.js';
@@ -132,7 +133,8 @@ function File({ file }) {
   const name = lastOf(file.path);
   return h('li', { class: 'folder', 'data-file': name },
     h('button', { class: 'folder-file', type: 'button', title: t('action.downloadName', { name }), onClick: () => download(/** @type {any} */ (file)) },
-      icon('file'), h('span', null, h('bdi', null, name), file.problem && h('span', { class: 'folder-problem small bad' }, file.problem))),
+      icon('file'),
+      h('span', null, h('bdi', null, name), file.problem && h('span', { class: 'folder-problem small bad' }, localised(file.problem)))),
     h('span', { class: 'number small muted' }, bytes(file.size)));
 }
 

@@ -10,6 +10,7 @@ import { Cover } from '../ui/cover.js';
 import { clock, dateTime, minutes } from '../format.js';
 import { Heart } from './favourite.js';
 import { t, tn } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { longPress } from '../ui/longpress.js';
 import { artistPageOf, pageOf, tag, titleOf, wide } from '../media.js';
 import { contextMenu, MoreButton } from '../ui/menu.js';
@@ -190,7 +191,7 @@ export function Card({ record, items, at, all, isWide, differs }) {
  * @param {Item} item
  */
 function subOf(item) {
-  if (item.problem) return item.problem;
+  if (item.problem) return localised(item.problem);
   if (item.songs) return tn('songs.count', item.songs);
   const by = tag(item, 'artist');
   if (item.recorded) return recordedText(item.recorded);

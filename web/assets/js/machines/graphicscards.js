@@ -9,6 +9,7 @@ import { useSignal } from '../../vendor/preact/signals.js';
 import { listCards } from '../api.js';
 import { decimal } from '../format.js';
 import { has, t } from '../i18n.js';
+import { localised } from '../nodetext.js';
 
 /**
  * @typedef {object} Test
@@ -62,6 +63,6 @@ function Result({ test: { step, passed, encoder = 'FFmpeg', codec = '', bit_dept
   const outcome = fps ? t('graphics.fps', { fps: decimal(fps) }) : t(passed ? 'graphics.works' : 'graphics.fails');
   return h('li', { 'data-passed': String(passed) },
     h('span', null, bits > 8 ? t('graphics.bits', { what, bits }) : what), h('span', { class: passed ? 'muted' : '' }, outcome),
-    reason && reason !== next?.reason && h('code', null, reason),
+    reason && reason !== next?.reason && h('code', null, localised(reason)),
     cure && cure !== next?.cure && h('p', { class: 'notice' }, has('graphics.cure.' + code) ? t('graphics.cure.' + code) : cure));
 }

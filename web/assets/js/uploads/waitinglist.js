@@ -12,6 +12,7 @@ import { openSheet } from '../ui/dialog.js';
 import { ago, bytes, dateTime, listed } from '../format.js';
 import { attempt, toast } from '../ui/frame.js';
 import { has, t } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { minute, nodeOffline, user } from '../state.js';
 import { forgetUnsynced } from './uploads.js';
 import { Rows } from '../ui/virtuallist.js';
@@ -65,7 +66,7 @@ function Row({ upload, place }) {
 /** Why an upload waits or was refused, and what to do. @param {Waiting} upload */
 function reasonText({ reason = 'none', detail = '' }) {
   const key = 'waiting.why.' + reason;
-  return has(key) ? t(key, { detail }) : detail;
+  return has(key) ? t(key, { detail: localised(detail) }) : localised(detail);
 }
 
 /** @param {Waiting} upload */
