@@ -38,7 +38,7 @@ func BenchmarkLargeLibrary(b *testing.B) {
 		"app-songs":  "/rest/search3?f=json&songCount=500&songOffset=50000&albumCount=0&artistCount=0&apiKey=" + key,
 		"app-albums": "/rest/getAlbumList2?f=json&type=alphabeticalByArtist&size=500&offset=5000&apiKey=" + key,
 		"albums":     "/albums?limit=100", "albums-new": "/albums?sort=-created&limit=100",
-		"albums-title": "/albums?sort=name&limit=100", "artists": "/artists?limit=100",
+		"albums-title": "/albums?sort=name&limit=100", "artists": "/artists?limit=100", "sections": "/sections?",
 		"album": "/media?album=" + album, "songs": "/media?kind=audio&limit=100",
 		"songs-title": "/media?sort=title&limit=100", "songs-long": "/media?sort=-duration&limit=100",
 		"search": "/media?q=song+5+9999&limit=100", "search-albums": "/albums?q=album+9999&limit=100", "continue": "/media?continue=true&limit=20",

@@ -5,10 +5,10 @@ export default {
   'an idle graphics card finishes it sooner': 'una tarjeta gráfica libre la termina antes',
   'no node with that encoder was available': 'no había ningún nodo disponible con ese codificador',
   'only convert-only nodes have that encoder, and the job does not allow them':
-    'solo los nodos de conversión tienen ese codificador, y esta conversión no los permite',
+    'solo los nodos de solo conversión tienen ese codificador, y esta conversión no los permite',
   'that encoder was busy, and another was idle': 'ese codificador estaba ocupado y había otro libre',
   'the segments from convert-only nodes could not be joined, so storing nodes make them again':
-    'no se pudieron unir los segmentos de los nodos de conversión, así que los repiten los nodos de almacenamiento',
+    'no se pudieron unir los segmentos de los nodos de solo conversión, así que los repiten los nodos de almacenamiento',
   'it made no progress for %v': 'estuvo {1} sin avanzar',
   'its node did not answer for %v': 'su nodo estuvo {1} sin responder',
   'its node did not begin it within %v': 'su nodo no la empezó en {1}',
@@ -216,7 +216,7 @@ export default {
   '%s converts only during %s (%s)': '{1} solo convierte en el horario {2} ({3})',
   'No node can convert this now: %s. %s': 'Ningún nodo puede convertir esto ahora: {+1}. {+2}',
   'This needs a node that stores files: convert-only nodes have failed at it, or may not see it. %s':
-    'Hace falta un nodo que guarde archivos: los nodos de conversión han fallado con él o no pueden verlo. {+1}',
+    'Hace falta un nodo que guarde archivos: los nodos de solo conversión han fallado con él o no pueden verlo. {+1}',
   'ends early': 'termina antes de tiempo',
   'lacks frames': 'tiene fotogramas de menos',
   'visual score': 'índice visual',

@@ -3,7 +3,7 @@
 
 export default {
   'a convert-only node serves no folders: choose another, or restart it with --no-convert-only':
-    'un nodo de conversión no sirve carpetas: elige otro, o reinícialo con --no-convert-only',
+    'un nodo de solo conversión no sirve carpetas: elige otro, o reinícialo con --no-convert-only',
   'no other node stores files: add one first': 'ningún otro nodo guarda archivos: añade antes uno',
   'no such node': 'ese nodo no existe',
   'the node serves the folder %s: move or remove that first (malla folders --help)':
@@ -12,13 +12,13 @@ export default {
   'must be UTF-8 text': 'debe ser texto en UTF-8',
   'a key has %d bytes': 'una clave tiene {1} bytes',
   'a new node needs an id and a key of its own': 'un nodo nuevo necesita un id y una clave propios',
-  'no such convert-only member': 'ese nodo de conversión no existe',
+  'no such convert-only member': 'ese nodo de solo conversión no existe',
   'the mesh has %d convert-only nodes already: remove some with malla nodes forget':
-    'la malla ya tiene {1} nodos de conversión: quita algunos con malla nodes forget',
+    'la malla ya tiene {1} nodos de solo conversión: quita algunos con malla nodes forget',
   'this node was removed from the mesh, or was away for more than two weeks': 'este nodo se quitó de la malla, o estuvo ausente más de dos semanas',
   'the join code has expired, was revoked, or is unknown to this mesh': 'el código ha caducado, se revocó o no es de esta malla',
   'works only with convert_only: a code that gives the secret is valid for an hour':
-    'solo vale para nodos de conversión: un código que entrega el secreto dura una hora',
+    'solo vale para nodos de solo conversión: un código que entrega el secreto dura una hora',
   'and %d more': 'y {1} más',
   'format level %d requires all nodes to be upgraded: %s': 'el nivel de formato {1} exige actualizar todos los nodos: {+2}',
   'the nodes are about to agree on their new version: try again in a moment, or start them without --upgrade hold if they were started with it':
@@ -48,7 +48,7 @@ export default {
   'must be like https://media.example.org or http://nas:8000, with at most %d characters':
     'debe ser como https://media.example.org o http://nas:8000, con {1} caracteres como máximo',
   'this server is not a node that others can join': 'este servidor no es un nodo al que otros puedan unirse',
-  'works only with convert_only: leave it out': 'solo vale para nodos de conversión: omítelo',
+  'works only with convert_only: leave it out': 'solo vale para nodos de solo conversión: omítelo',
   'must be %s or %s': 'debe ser {+1} o {+2}',
   'these nodes were removed and know the current secret: %s. They can sign in as any user while the old sessions are valid, so choose %q (--end-sessions) to sign out all users, or %q (--keep-sessions) if you trust the owners of these nodes':
     'estos nodos se quitaron y conocen el secreto actual: {1}. Pueden entrar como cualquier usuario mientras valgan las sesiones antiguas, así que elige {2} (--end-sessions) para cerrarlas todas, o {3} (--keep-sessions) si confías en sus dueños',

@@ -105,7 +105,7 @@ export default {
   'a language code such as en, the number of a subtitle track from 1, forced, or file':
     'un código de idioma como es, el número de una pista de subtítulos a partir de 1, forced o file',
   '%s; this is the speed of the encoder, and purpose takes presets such as phone':
-    '{+1}; esta es la velocidad del codificador, y los ajustes como phone van en purpose',
+    '{+1}; esta es la velocidad del codificador, y los preajustes como phone van en purpose',
   'a bitrate such as 192k': 'una tasa de bits como 192k',
   'a number such as 25, 29.97 or 30000/1001': 'un número como 25, 29.97 o 30000/1001',
   'a number': 'un número',
@@ -122,7 +122,7 @@ export default {
   'there is no such option; %s': 'esa opción no existe; {+1}',
   'the encoder is not valid': 'el codificador no es válido',
   'the preset or the CRF is not valid': 'la velocidad o el CRF no son válidos',
-  'cannot be %s for the purpose %s; omit it to get %s': 'no puede ser {1} con el ajuste {2}: omítelo para obtener {3}',
+  'cannot be %s for the purpose %s; omit it to get %s': 'no puede ser {1} con el preajuste {2}: omítelo para obtener {3}',
   'the song is %s s long; choose an earlier time': 'la canción dura {1} s: elige un momento anterior',
   'SVT-AV1 keeps a level or a max_bitrate only with a constant quality; omit them, or video_bitrate and size_mb':
     'SVT-AV1 solo respeta un nivel o una tasa de bits máxima con calidad constante: quítalos, o quita la tasa de bits y el tamaño máximo',

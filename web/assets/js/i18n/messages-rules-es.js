@@ -2,7 +2,7 @@
 // Spanish for the nodes' messages about rules, and why an original is kept; see messages-es.js.
 
 export default {
-  'a rule needs a new id and a preset': 'una regla necesita un id nuevo y un ajuste',
+  'a rule needs a new id and a preset': 'una regla necesita un id nuevo y un preajuste',
   'no such rule': 'esa regla no existe',
   'its rule no longer needs it': 'su regla ya no la necesita',
   'the file was removed or replaced': 'el archivo se eliminó o se reemplazó',
@@ -35,7 +35,7 @@ export default {
   'is a smart playlist, whose files change by themselves: choose another, or a folder with conditions':
     'es una lista inteligente, cuyos archivos cambian solos: elige otra, o una carpeta con condiciones',
   'is missing: specify a folder, a playlist or next_episodes': 'falta: indica una carpeta, una lista o los próximos episodios',
-  'is missing: specify one from GET /presets, such as phone': 'falta: elige un ajuste, como phone',
+  'is missing: specify one from GET /presets, such as phone': 'falta: elige un preajuste, como phone',
   'is needed only with replace: leave it out': 'solo hace falta al reemplazar: omítelo',
   'is refused: %s': 'se rechazó: {+1}',
   'limits versions, and a rule with replace makes none: leave it out': 'limita las versiones, y una regla que reemplaza no crea ninguna: omítelo',
@@ -117,7 +117,7 @@ export default {
   'the result would be incomplete. %s': 'el resultado estaría incompleto. {+1}',
   'the result would differ. %s': 'el resultado sería distinto. {+1}',
   'this preset or these options would lose something. Choose save-space or av1, or use only audio_languages, subtitle_languages, drop_tracks, video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy and compression':
-    'este ajuste o estas opciones perderían algo. Elige Ahorrar espacio (con o sin AV1), o usa solo audio_languages, subtitle_languages, drop_tracks, video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy y compression',
+    'este preajuste o estas opciones perderían algo. Elige Ahorrar espacio (con o sin AV1), o usa solo audio_languages, subtitle_languages, drop_tracks, video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy y compression',
   'its samples have no frames': 'sus muestras no tienen fotogramas',
   'it has no video': 'no tiene vídeo',
   'malla cannot convert it. %s': 'malla no puede convertirlo. {+1}',
@@ -145,7 +145,7 @@ export default {
   'its smaller version has been changed, moved or deleted': 'su versión reducida se ha cambiado, movido o eliminado',
   'the kept file has been changed or damaged': 'el archivo conservado ha cambiado o está dañado',
   '%d of %d samples look different, with visual scores from %.0f instead of %d. Choose a preset with a higher quality':
-    '{1} de {2} muestras se ven distintas, con puntuaciones visuales desde {3} en vez de {4}. Elige un ajuste con más calidad',
+    '{1} de {2} muestras se ven distintas, con puntuaciones visuales desde {3} en vez de {4}. Elige un preajuste con más calidad',
   'Files are replaced once all nodes are upgraded.': 'Los archivos se reemplazarán cuando todos los nodos estén actualizados.',
   'the SSIM at %s is %.4f, below the limit of %g': 'el SSIM en {1} es {2}, por debajo del límite de {3}',
   'the result differs. %s': 'el resultado es distinto. {+1}',
