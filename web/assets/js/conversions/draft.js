@@ -3,14 +3,15 @@
 
 import { batch, computed, signal } from '../../vendor/preact/signals.js';
 import { known, optionAbout } from './formats.js';
+import { isByNumber, mainOf, parseTracks } from './tracklist.js';
 
 /** @typedef {import('./formats.js').Option} Option */
 /** @typedef {import('./formats.js').Purpose} Preset */
 /** @typedef {Record<string, string>} Values */
 
-/** Options that suit only one file. They outlast a change of the preset, and are not saved in one. @type {(name: string, value: string) => boolean} */
+/** Options that suit only one file. They outlast a change of the preset. @type {(name: string, value: string) => boolean} */
 const isForOneFile = (name, value) => name === 'from' || name === 'to'
-  || (['audio', 'subtitle', 'burn_subtitles'].includes(name) && /^\d+(:default)?(;\d+(:default)?)*$/.test(value));
+  || (['audio', 'subtitle', 'burn_subtitles'].includes(name) && isByNumber(value));
 
 /** @type {(name: string, value: string) => boolean} */
 const dropsAllTracks = (name, value) => name.endsWith('_languages') && value === 'none';
@@ -28,8 +29,15 @@ function accepts(option, value) {
 }
 
 export class Draft {
-  /** The chosen options, as text. */
-  values = signal(/** @type {Values} */ ({}));
+  /** The chosen options as text, the newest last. */
+  #wishes = signal(/** @type {Values} */ ({}));
+  /** The options that were set last. */
+  #newest = signal(/** @type {string[]} */ ([]));
+  /** The options that do not go with the others; see fitting.js. */
+  #unfit = signal(/** @type {string[]} */ ([]));
+  #fitted = signal(''); // the settings for which that is known
+  /** The choices that the node refuses; null until it has answered. */
+  refused = signal(/** @type {Set<string> | null} */ (null));
   /** The preset that was chosen last. */
   basis = signal(/** @type {Preset | null} */ (null));
   /** Choices that the format or the codec does not take. They return with one that does. @type {Values} */
@@ -41,6 +49,15 @@ export class Draft {
     this.#editsPreset = editsPreset;
     this.format = signal(format);
   }
+
+  /** The options that count. */
+  values = computed(() => only(this.#wishes.value, (name) => !this.#unfit.value.includes(name)));
+
+  /** The options that wait until they go with the others. */
+  unused = computed(() => only(this.#wishes.value, (name) => this.#unfit.value.includes(name)));
+
+  /** Whether the node has checked the current settings. */
+  isFitted = computed(() => this.#fitted.value === JSON.stringify(this.wanted()));
 
   /** The description of the format. */
   about = computed(() => known.value.formats.find(({ name }) => name === this.format.value));
@@ -58,7 +75,7 @@ export class Draft {
   /** The preset, if the settings are still its own. */
   preset = computed(() => {
     const basis = this.basis.value;
-    const [its, own] = [asText(basis?.options ?? {}), this.values.value];
+    const [its, own] = [asText(basis?.options ?? {}), this.#wishes.value];
     const isSame = Object.keys({ ...its, ...own }).every((name) => its[name] === own[name] || (!(name in its) && isForOneFile(name, own[name])));
     return basis?.format === this.format.value && isSame ? basis : null;
   });
@@ -69,53 +86,87 @@ export class Draft {
   /** The options that suit any file. */
   general = computed(() => only(this.values.value, (name, value) => !isForOneFile(name, value)));
 
+  /** All that the user has chosen. */
+  wanted() {
+    return { format: this.format.value, wishes: this.#wishes.value, newest: this.#newest.value };
+  }
+
+  /** Records which options of some settings must wait. @param {ReturnType<Draft['wanted']>} wanted @param {string[]} unfit */
+  fit(wanted, unfit) {
+    [this.#fitted.value, this.#unfit.value] = [JSON.stringify(wanted), unfit];
+  }
+
+  /** Whether a value is worth offering. The name may also be output_format or purpose. @param {string} name @param {string} value */
+  offers(name, value) {
+    return !this.refused.value?.has(`${name}=${value}`);
+  }
+
+  forgetUnused() {
+    this.#wishes.value = this.values.peek();
+  }
+
+  /** Continues with earlier settings. @param {string} format @param {Record<string, unknown>} options */
+  restore(format, options) {
+    batch(() => {
+      this.#parked = {};
+      [this.format.value, this.#wishes.value, this.#newest.value, this.#unfit.value] = [format, asText(options), [], []];
+    });
+  }
+
   /** Replaces the settings with those of a preset, or with the defaults. @param {Preset | null} preset */
   choosePreset(preset) {
     const preceding = asText(this.basis.peek()?.options ?? {});
-    const own = only({ ...this.#parked, ...this.values.peek() },
+    const own = only({ ...this.#wishes.peek(), ...this.#parked },
       (name, value) => preceding[name] !== value && (isForOneFile(name, value) || dropsAllTracks(name, value)));
     batch(() => {
       this.basis.value = preset;
-      this.format.value = preset?.format ?? this.format.peek();
-      this.values.value = asText(preset?.options ?? {});
-      const isFree = (/** @type {string} */ name) => ![name, ...(optionAbout(name)?.conflicts ?? [])].some((other) => other in this.values.peek());
-      this.set(only(own, (name, value) => isFree(name) && this.#takes(name, value)));
-      this.#parked = only(own, isFree);
+      this.restore(preset?.format ?? this.format.peek(), preset?.options ?? {});
+      const its = this.#wishes.peek();
+      const free = only(own, (name) => ![name, ...(optionAbout(name)?.conflicts ?? [])].some((other) => other in its));
+      this.#wishes.value = { ...its, ...this.#taken(free) };
+      this.#parked = only(free, (name, value) => this.#wishes.peek()[name] !== value);
     });
   }
 
   /** @param {string} format */
   chooseFormat(format) {
-    this.#refit(() => { this.format.value = format; });
+    this.#refit(() => { [this.format.value, this.#newest.value] = [format, []]; });
   }
 
   /** Sets options, and clears those that conflict with them. '' clears one. @param {Values} changes */
   set(changes) {
-    const before = this.values.peek();
-    const cleared = Object.keys(only(changes, (_, value) => value !== '')).flatMap((name) => optionAbout(name)?.conflicts ?? []);
+    const [before, given] = [this.#wishes.peek(), only(changes, (_, value) => value !== '')];
+    const cleared = [...Object.keys(changes), ...Object.keys(given).flatMap((name) => optionAbout(name)?.conflicts ?? [])];
     // The bit rate of a preset is for its own number of channels.
     if ('channels' in changes && !this.#editsPreset && before.audio_bitrate === this.basis.peek()?.options.audio_bitrate) cleared.push('audio_bitrate');
-    this.#parked = only(this.#parked, (name) => !(name in changes) && !cleared.includes(name));
-    const change = () => { this.values.value = only({ ...only(before, (name) => !cleared.includes(name)), ...changes }, (_, value) => value !== ''); };
+    const stays = (/** @type {string} */ name) => !cleared.includes(name);
+    this.#parked = only(this.#parked, stays);
+    const change = () => {
+      [this.#wishes.value, this.#newest.value] = [{ ...only(before, stays), ...given }, Object.keys(given)];
+      this.#unfit.value = this.#unfit.peek().filter(stays);
+    };
     if (`${this.about.peek()?.kind}_codec` in changes) this.#refit(change);
-    else change();
+    else batch(change);
   }
 
-  /** Whether the format and its codec take a value. An audio format has exactly one track. @param {string} name @param {string} value */
-  #takes(name, value) {
-    if (this.about.peek()?.kind === 'audio' && ((name === 'audio' && /[;:]/.test(value)) || dropsAllTracks(name, value))) return false;
-    return accepts(this.options.peek().find((option) => option.name === name), value);
+  /** What the format and its codec take of some options. An audio format has exactly one track: the main one of those chosen. @param {Values} all */
+  #taken(all) {
+    const isAudio = this.about.peek()?.kind === 'audio';
+    const main = isAudio && mainOf(parseTracks(all.audio));
+    return only({ ...all, ...(main && { audio: main.source }) },
+      (name, value) => !(isAudio && dropsAllTracks(name, value)) && accepts(this.options.peek().find((option) => option.name === name), value));
   }
 
   /** Changes the format or the codec, and keeps the choices that still apply. @param {() => void} change */
   #refit(change) {
     batch(() => {
       change();
-      const all = { ...this.#parked, ...this.values.peek() };
+      const all = { ...this.#parked, ...this.#wishes.peek(), ...this.#parked }; // what was parked is older, and counts before its stand-in
       const choice = `${this.about.peek()?.kind}_codec`; // it decides on the other options
-      this.values.value = only(all, (name, value) => name === choice && this.#takes(name, value));
-      this.values.value = only(all, (name, value) => this.#takes(name, value));
-      this.#parked = only(all, (name) => !(name in this.values.peek()));
+      this.#unfit.value = [];
+      this.#wishes.value = this.#taken(only(all, (name) => name === choice));
+      this.#wishes.value = this.#taken(all);
+      this.#parked = only(all, (name, value) => this.#wishes.peek()[name] !== value);
     });
   }
 }

@@ -10,7 +10,10 @@ import { fieldLabels } from '../nodetext.js';
 /** @typedef {{name: string, type: string, default: string, min?: number, max?: number, values?: string[], labels?: Record<string, string>}} Option */
 /** @typedef {{name: string, kind: string, text?: string, options: Option[], codecs?: {name: string, label: string, options: Option[]}[]}} Format */
 /** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text?: string, label?: string, source?: string}} Purpose */
-/** @typedef {{name: string, label: string, group?: string, conflicts?: string[], hint?: string, unit?: string, meaning?: Record<string, string>}} OptionText */
+/**
+ * @typedef {{name: string, label: string, group?: string, conflicts?: string[], hint?: string, unit?: string, example?: string,
+ *   meaning?: Record<string, string>}} OptionText
+ */
 /** @typedef {{formats: Format[], purposes: Purpose[], extensions: string[], options: OptionText[]}} Conversions */
 
 /** The response of GET /formats; empty until it has loaded. */
@@ -65,3 +68,15 @@ export const optionHint = (name) => say('option.hint.' + name, optionAbout(name)
  * @param {string} value
  */
 export const valueMeaning = (name, value) => say('option.value.' + `${name}.${value}`, optionAbout(name)?.meaning?.[value] ?? '');
+
+const soundRates = ['64k', '96k', '128k', '160k', '192k', '256k', '320k', '384k', '448k'];
+const pictureRates = ['500k', '1000k', '2000k', '4000k', '6000k', '8000k', '12000k', '20000k'];
+
+/** The choices of a select. @param {Option} option @param {string} value */
+export function choicesOf({ type, values, min = 0, max = Infinity, default: usual }, value) {
+  const bits = (/** @type {string} */ rate) => Number.parseInt(rate, 10) * 1000;
+  const rates = (max > 1e6 ? pictureRates : soundRates).filter((rate) => bits(rate) >= min && bits(rate) <= max);
+  const all = [...new Set([...(values ?? (type === 'bitrate' ? rates : [])), usual, value])].filter(Boolean);
+  if (type === 'bitrate') all.sort((a, b) => bits(a) - bits(b));
+  return usual ? all : ['', ...all];
+}

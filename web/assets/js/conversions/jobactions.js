@@ -1,9 +1,10 @@
 // @ts-check
 // The buttons of a job in the list.
 //
-// For tests and scripts: a temporary result has .job-expiry and [data-action=keep|discard].
+// For tests and scripts: a temporary result has .job-expiry and [data-action=keep|discard]; a finished job has [data-action=compare|again].
 
 import { h } from '../../vendor/preact/preact.js';
+import { compare, convertAgain, isComparable } from './afterwards.js';
 import { Button, Select } from '../ui/components.js';
 import { t } from '../i18n.js';
 import { openJob } from './jobdetails.js';
@@ -29,10 +30,13 @@ function Buttons({ job }) {
   const output = job.status === 'completed' && (job.output_file || result);
   const use = (/** @type {string} */ action) => () => new Promise((done) => { outputAction.emit(action, job, done); });
   const over = isOver(job);
+  const repeats = job.status === 'completed' && Boolean(job.input_id) && !job.rule_id;
   return h('div', { class: 'job-actions' },
     output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
       key: action, icon: action, action, class: 'compact', run: use(action),
     }, t(text))),
+    isComparable(job) && h(Button, { key: 'compare', icon: 'eye', action: 'compare', class: 'compact', run: () => compare(job) }, t('compare.title')),
+    repeats && h(Button, { key: 'again', icon: 'convert', action: 'again', class: 'compact', run: () => convertAgain(job) }, t('convert.again')),
     result && [
       h(Button, { key: 'keep', icon: 'plus', action: 'keep', class: 'compact', run: use('keep') }, t('temp.keep')),
       h(Button, { key: 'discard', icon: 'trash', action: 'discard', class: 'compact', run: use('discard') }, t('temp.delete')),

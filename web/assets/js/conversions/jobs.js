@@ -17,7 +17,9 @@ import { List } from '../store.js';
  * @property {string} job_id
  * @property {string} status pending, processing, completed or failed
  * @property {string} input_file
+ * @property {string} [input_id]
  * @property {string} output_format
+ * @property {Record<string, unknown>} [options]
  * @property {string} [output_file] the name that it was given
  * @property {string} [output_id]
  * @property {boolean} [temporary] it has a result instead of an output, until that is kept

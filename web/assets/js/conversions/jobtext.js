@@ -31,7 +31,11 @@ export const failureText = (job) => (job.status !== 'failed' || job.canceled ? '
 /** "38 % smaller" or "12 % larger"; '' where it is not known, or may come from a missing part. */
 export function reductionText(job) {
   const n = job.size_reduction_percent;
-  if (!Number.isFinite(n) || isFlawed(job)) return '';
+  return Number.isFinite(n) && !isFlawed(job) ? changeText(n) : '';
+}
+
+/** @param {number} n by how many percent a file shrinks */
+export function changeText(n) {
   if (Math.abs(n) < 0.5) return t('jobs.sameSize');
   return t(n > 0 ? 'jobs.smaller' : 'jobs.larger', { part: percent(Math.abs(n) / 100) });
 }

@@ -1,19 +1,18 @@
 // @ts-check
 // The controls for conversion options. They are built from the API's descriptions, so a new option needs no change here.
 //
-// For tests and scripts: #FORM-format, #FORM-option-NAME, details[data-group=NAME].
+// For tests and scripts: #FORM-format, #FORM-option-NAME, details[data-group=NAME], #FORM-unused.
 
 import { h } from '../../vendor/preact/preact.js';
-import { formatText, known, optionAbout, optionHint, optionText, valueMeaning } from './formats.js';
-import { t } from '../i18n.js';
+import { Button } from '../ui/components.js';
+import { listed } from '../format.js';
+import { choicesOf, formatText, known, optionAbout, optionHint, optionText, valueMeaning } from './formats.js';
+import { currentLanguage, t } from '../i18n.js';
 
 /** @typedef {import('./formats.js').Option} Option */
 /** @typedef {import('../ui/components.js').Children} Children */
 /** @typedef {{draft: import('./draft.js').Draft, id: string, wrong?: string}} Form id: the prefix of its ids; wrong: the field that was refused */
 /** @typedef {{currentTarget: HTMLInputElement}} Input */
-
-const soundRates = ['64k', '96k', '128k', '160k', '192k', '256k', '320k', '384k', '448k'];
-const pictureRates = ['500k', '1000k', '2000k', '4000k', '6000k', '8000k', '12000k', '20000k'];
 
 /** The keys of the texts for options that are not set. Any other is "None". @type {Record<string, string[]>} */
 const unset = {
@@ -27,19 +26,26 @@ const unset = {
 /** @param {string} name */
 const unsetText = (name) => t(Object.keys(unset).find((key) => unset[key].includes(name)) ?? 'convert.notSet');
 
+/** The name of a language, or '' for und. @param {string} code */
+export function languageText(code) {
+  try {
+    const name = code === 'und' ? '' : new Intl.DisplayNames([currentLanguage()], { type: 'language' }).of(code) ?? code;
+    return name.charAt(0).toUpperCase() + name.slice(1);
+  } catch {
+    return code; // files may have any text there
+  }
+}
+
 /** Formats an option's value for display. @param {string} name @param {unknown} value */
 export function valueText(name, value) {
   const text = String(value);
+  if (name.endsWith('_languages') && text === 'none') return t('convert.notSet');
+  if (name === 'burn_subtitles' && text === 'forced') return t('tracks.forcedOnly');
+  const namesLanguages = /_languages$|^burn_subtitles$/.test(name) && /^[a-z]{2,3}(,[a-z]{2,3})*$/.test(text);
+  if (namesLanguages) return text.split(',').map((code) => languageText(code) || code).join(', ');
+  const codec = name === 'video_codec' && known.value.formats.flatMap(({ codecs = [] }) => codecs).find((one) => one.name === text);
+  if (codec && text !== 'copy') return codec.label;
   return valueMeaning(name, text) || (/bitrate$/.test(name) ? `${text.replace(/k$/i, '')} kbit/s` : text);
-}
-
-/** The choices of a select. @param {Option} option @param {string} value */
-function choicesOf({ type, values, min = 0, max = Infinity, default: usual }, value) {
-  const bits = (/** @type {string} */ rate) => Number.parseInt(rate, 10) * 1000;
-  const rates = (max > 1e6 ? pictureRates : soundRates).filter((rate) => bits(rate) >= min && bits(rate) <= max);
-  const all = [...new Set([...(values ?? (type === 'bitrate' ? rates : [])), usual, value])].filter(Boolean);
-  if (type === 'bitrate') all.sort((a, b) => bits(a) - bits(b));
-  return usual ? all : ['', ...all];
 }
 
 /** A slider whose right end is better. @param {{option: Option, value: string, set: (value: string) => void, text?: string} & Record<string, unknown>} props */
@@ -49,16 +55,17 @@ export function Slider({ option: { name, type, min = 0, max = 0, default: usual 
   const said = text ?? (now === Number(usual) ? t('convert.default', { value: now }) : String(now));
   return h('div', { class: 'slider' },
     h('input', {
-      ...attributes, type: 'range', min, max, step: type === 'integer' ? 1 : 0.1, value: now, dir: isReversed ? 'rtl' : undefined, 'aria-valuetext': said,
-      style: { '--fill': `${(100 * (isReversed ? max - now : now - min)) / (max - min)}%` },
+      step: type === 'integer' ? 1 : 0.1, ...attributes, type: 'range', min, max, value: now, dir: isReversed ? 'rtl' : undefined, 'aria-valuetext': said,
+      style: { '--fill': `${(100 * (isReversed ? max - now : now - min)) / (max - min || 1)}%` },
       onInput: (/** @type {Input} */ event) => set(event.currentTarget.value),
     }),
     h('span', { class: 'small', 'aria-hidden': 'true' }, said));
 }
 
-/** @param {{option: Option, value: string, set: (value: string) => void} & Record<string, unknown>} props */
-function Control({ option, value, set, ...attributes }) {
+/** @param {{option: Option, draft: Form['draft']} & Record<string, unknown>} props */
+function Control({ option, draft, ...attributes }) {
   const { name, type, default: usual } = option;
+  const [value, set] = [draft.values.value[name] ?? '', (/** @type {string} */ text) => draft.set({ [name]: text })];
   const take = (/** @type {Input} */ event) => set(event.currentTarget.value === usual ? '' : event.currentTarget.value);
   if ((type === 'integer' || type === 'number') && usual && option.max) return h(Slider, { ...attributes, option, value, set });
   if (type === 'bitrate' || option.values?.length) {
@@ -67,7 +74,8 @@ function Control({ option, value, set, ...attributes }) {
       return choice && choice === usual ? t('convert.default', { value: text }) : text;
     };
     return h('select', { ...attributes, class: 'select', value: value || usual, onChange: take },
-      choicesOf(option, value).map((choice) => h('option', { key: choice, value: choice }, textOf(choice))));
+      choicesOf(option, value).filter((choice) => [value, usual].includes(choice) || draft.offers(name, choice))
+        .map((choice) => h('option', { key: choice, value: choice }, textOf(choice))));
   }
   const input = h('input', {
     ...attributes, class: 'input', value, autocomplete: 'off', spellcheck: false, placeholder: usual || (type === 'time' ? '0:00:00' : unsetText(name)),
@@ -87,18 +95,16 @@ export function OptionField({ form, option, children }) {
   const own = attributesOf(form, name);
   const hint = children ? '' : optionHint(name);
   return h('div', { class: 'field' }, h('label', { for: own.id }, optionText(name)),
-    children ?? h(Control, {
-      ...own, 'aria-describedby': hint ? `${own.id}-hint` : undefined, option, value: form.draft.values.value[name] ?? '',
-      set: (value) => form.draft.set({ [name]: value }),
-    }),
+    children ?? h(Control, { ...own, 'aria-describedby': hint ? `${own.id}-hint` : undefined, option, draft: form.draft }),
     hint && h('span', { class: 'hint', id: `${own.id}-hint` }, hint));
 }
 
 /** The options of a draft, and those that only its preset has. @param {Form['draft']} draft */
 function optionsOf(draft) {
-  const listed = draft.options.value;
-  const others = Object.keys(draft.values.value).filter((name) => !listed.some((option) => option.name === name));
-  return [...listed, ...others.map((name) => ({ name, type: 'text', default: '' }))];
+  const [all, values] = [draft.options.value, draft.values.value];
+  const others = Object.keys(values).filter((name) => !all.some((option) => option.name === name));
+  const isOffered = (/** @type {Option} */ { name }) => !name.startsWith('target_') || name in values || draft.offers(name, optionAbout(name)?.example ?? '');
+  return [...all.filter(isOffered), ...others.map((name) => ({ name, type: 'text', default: '' }))];
 }
 
 /**
@@ -123,13 +129,24 @@ export function OptionGroups({ form, own = {}, more, isOpen }) {
 }
 
 /** @param {{form: Form, kinds: string[]}} props kinds: video or audio, in order */
-export const FormatField = ({ form: { draft, id, wrong }, kinds }) => h('div', { class: 'field' },
-  h('label', { for: `${id}-format` }, t('convert.format')),
-  h('select', {
-    class: 'select', id: `${id}-format`, value: draft.format.value, 'aria-invalid': wrong === 'output_format' || undefined,
-    onChange: (/** @type {Input} */ event) => draft.chooseFormat(event.currentTarget.value),
-  }, kinds.map((kind) => h('optgroup', { key: kind, label: t(kind === 'audio' ? 'details.audio' : 'details.video') },
-    known.value.formats.filter((format) => format.kind === kind).map((format) => h('option', { key: format.name, value: format.name }, formatText(format)))))));
+export function FormatField({ form: { draft, id, wrong }, kinds }) {
+  const offered = known.value.formats.filter(({ name }) => name === draft.format.value || draft.offers('output_format', name));
+  const byKind = Map.groupBy(offered, ({ kind }) => kind);
+  return h('div', { class: 'field' },
+    h('label', { for: `${id}-format` }, t('convert.format')),
+    h('select', {
+      class: 'select', id: `${id}-format`, value: draft.format.value, 'aria-invalid': wrong === 'output_format' || undefined,
+      onChange: (/** @type {Input} */ event) => draft.chooseFormat(event.currentTarget.value),
+    }, kinds.filter((kind) => byKind.has(kind)).map((kind) => h('optgroup', { key: kind, label: t(kind === 'audio' ? 'details.audio' : 'details.video') },
+      byKind.get(kind)?.map((format) => h('option', { key: format.name, value: format.name }, formatText(format)))))));
+}
+
+/** Names the settings that wait, because they do not go with the file or with newer ones. @param {{form: Pick<Form, 'draft' | 'id'>}} props */
+export function Unused({ form: { draft, id } }) {
+  const names = Object.entries(draft.unused.value).map(([name, value]) => t('convert.quoted', { text: `${optionText(name)}: ${valueText(name, value)}` }));
+  return names.length > 0 && h('div', { id: `${id}-unused`, class: 'notice warn unused-settings', role: 'status' },
+    h('span', null, t('convert.unused', { names: listed(names) })), h(Button, { class: 'compact', run: () => draft.forgetUnused() }, t('convert.forget')));
+}
 
 /** Opens the groups around a field that was refused, and focuses it. @param {Element | null} form */
 export function showRefusedField(form) {

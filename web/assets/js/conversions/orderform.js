@@ -7,14 +7,18 @@ import { useSignal } from '../../vendor/preact/signals.js';
 import { icon } from '../ui/components.js';
 import { t, tn } from '../i18n.js';
 import { extension } from '../media.js';
-import { showRefusedField } from './options.js';
+import { showRefusedField, Unused } from './options.js';
 import { openSavePreset, presets } from './presets.js';
 
 /** @typedef {import('./order.js').Order} Order */
 /** @typedef {import('../ui/components.js').Children} Children */
 
 /** The presets that suit the files. @param {Order} order */
-export const presetsFor = ({ kinds }) => kinds.flatMap((kind) => presets.value.filter((preset) => preset.kind === kind));
+export const presetsFor = ({ kinds, own }) => [...own, ...kinds.flatMap((kind) => presets.value.filter((preset) => preset.kind === kind))];
+
+/** Those of them that the mesh can make of the files. @param {Order} order */
+export const offeredPresets = (order) =>
+  presetsFor(order).filter(({ name }) => name === order.draft.preset.value?.name || order.draft.offers('purpose', name));
 
 /** Says where the results go. @param {Order} order */
 export function outputText({ items: { value: items }, draft, kind }) {
@@ -32,9 +36,9 @@ export const Head = ({ items }) => h('div', { class: 'dialog-head' },
     h('p', { id: 'convert-name' }, items.length === 1 ? h('bdi', null, items[0].name) : tn('convert.items', items.length))),
   h('button', { class: 'icon-button', type: 'button', 'data-close': '', 'aria-label': t('dialog.close'), title: t('dialog.close') }, icon('close')));
 
-/** @param {{order: Order}} props */
-export const SavePreset = ({ order: { draft } }) =>
-  h('button', { id: 'convert-save', class: 'button quiet', type: 'button', onClick: () => openSavePreset(draft) }, t('presets.save'));
+/** @param {{order: Order, tracks?: import('./view/samples.js').Track[]}} props */
+export const SavePreset = ({ order: { draft }, tracks }) =>
+  h('button', { id: 'convert-save', class: 'button quiet', type: 'button', onClick: () => openSavePreset(draft, tracks) }, t('presets.save'));
 
 /**
  * The form. Its footer never scrolls, so a refusal is always seen. With needsButton, Enter in a field does not convert.
@@ -57,6 +61,7 @@ export function OrderForm({ order, refusal, foot, needsButton, children }) {
   return h('form', { id: 'convert-form', ref: form, noValidate: true, onSubmit: submit },
     h(Head, { items: order.items.value }), children,
     h('div', { class: 'dialog-foot' },
+      h(Unused, { form: { draft: order.draft, id: 'convert' } }),
       refusal && h('p', { class: 'notice bad', id: 'convert-error', role: 'alert' }, refusal.text),
       order.refused.value.length > 0 && h('ul', { class: 'small refused', id: 'convert-refused', tabIndex: 0 },
         order.refused.value.map(({ item, why }) => h('li', { key: item.id }, h('strong', null, item.name), ` ${why}`))),

@@ -1,7 +1,8 @@
 // @ts-check
 // Presets: their list, and the dialogs that add and edit them.
 //
-// For tests and scripts: #presets [data-preset=NAME] [data-action=edit|copy|delete], #preset-add; #sheet-name, #preset-format, #preset-option-NAME.
+// For tests and scripts: #presets [data-preset=NAME] [data-action=edit|copy|delete], #preset-add; #sheet-name, #preset-format, #preset-option-NAME,
+// #preset-saved.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -10,10 +11,12 @@ import * as api from '../api.js';
 import { Button, Checkbox } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { Draft } from './draft.js';
+import { keepFitted } from './fitting.js';
 import { learn, optionText, purposeText } from './formats.js';
 import { t } from '../i18n.js';
-import { FormatField, OptionGroups, valueText } from './options.js';
+import { FormatField, OptionGroups, Unused, valueText } from './options.js';
 import { refusalOf } from './order.js';
+import { portable } from './portable.js';
 import { user } from '../state.js';
 
 /** @typedef {import('./formats.js').Purpose} Preset */
@@ -28,9 +31,12 @@ export async function loadPresets() {
 
 const isAdmin = () => user.value?.role === 'admin';
 
-/** The format and the options of a preset, in words. @param {{format: string, options: Record<string, unknown>}} preset */
-export const presetFacts = ({ format, options }) =>
-  [format.toUpperCase(), ...Object.entries(options).map(([name, value]) => `${optionText(name)}: ${valueText(name, value)}`)].join(' · ');
+/** @param {{format: string, options: Record<string, unknown>}} preset */
+const factsOf = ({ format, options }) =>
+  [format.toUpperCase(), ...Object.entries(options).map(([name, value]) => `${optionText(name)}: ${valueText(name, value)}`)];
+
+/** The format and the options of a preset, in words. @param {Parameters<typeof factsOf>[0]} preset */
+export const presetFacts = (preset) => factsOf(preset).join(' · ');
 
 /**
  * Opens the dialog that saves a draft as a preset.
@@ -38,10 +44,11 @@ export const presetFacts = ({ format, options }) =>
  * @param {string} about.title
  * @param {Draft} about.draft
  * @param {() => Record<string, string>} about.options those to save
+ * @param {(saved: Preset) => void} [about.done]
  * @param {Preset} [about.old] the preset that it replaces
  * @param {import('../ui/components.js').Children} [about.children]
  */
-const openPresetSheet = ({ title, draft, options, old, children }) => openSheet({
+const openPresetSheet = ({ title, draft, options, done, old, children }) => openSheet({
   title,
   confirm: t('presets.saveConfirm'),
   async run(fields) {
@@ -50,7 +57,7 @@ const openPresetSheet = ({ title, draft, options, old, children }) => openSheet(
     const saved = await api.savePreset({ name, format: draft.format.peek(), options: options(), everybody, renames: old?.name })
       .catch((/** @type {Error} */ error) => { throw Object.assign(error, { message: refusalOf(error).text }); });
     await loadPresets();
-    draft.choosePreset(saved);
+    done?.(saved);
   },
   children: [
     h(Field, { key: 'name', name: 'name', label: t('presets.name'), value: old?.name, hint: old ? '' : t('presets.name.hint'), required: true, maxLength: 40 }),
@@ -59,8 +66,23 @@ const openPresetSheet = ({ title, draft, options, old, children }) => openSheet(
   ],
 });
 
-/** Asks for a name, and saves the settings of the Convert dialog under it. @param {Draft} draft */
-export const openSavePreset = (draft) => openPresetSheet({ title: t('presets.save'), draft, options: () => draft.general.peek() });
+/**
+ * Lists the settings of the Convert dialog, and saves them under a name.
+ * @param {Draft} draft
+ * @param {import('./view/samples.js').Track[]} [tracks] of the film
+ */
+export function openSavePreset(draft, tracks) {
+  const { options, inexact, isTrimmed } = portable(draft.values.peek(), tracks);
+  const lost = [...inexact.map((name) => t('presets.inexact.' + name)), ...(isTrimmed ? [t('presets.noTrim')] : [])];
+  openPresetSheet({
+    title: t('presets.save'), draft, options: () => options,
+    done: (saved) => { if (!inexact.length) draft.choosePreset(saved); }, // otherwise this film would get other tracks
+    children: h('div', { key: 'saved', id: 'preset-saved', class: 'field' },
+      h('span', { class: 'label' }, t('presets.saved')),
+      h('ul', { class: 'small muted' }, factsOf({ format: draft.format.peek(), options }).map((text) => h('li', { key: text }, text))),
+      lost.map((text) => h('p', { key: text, class: 'notice warn' }, text))),
+  });
+}
 
 /** @param {Preset} preset */
 const mayChange = ({ source }) => source === 'own' || (source === 'everybody' && isAdmin());
@@ -69,14 +91,21 @@ const mayChange = ({ source }) => source === 'own' || (source === 'everybody' &&
 function openEditor(preset, copies = false) {
   const draft = new Draft('mp4', true);
   draft.choosePreset(preset ?? null);
-  const [form, old] = [{ draft, id: 'preset' }, copies ? undefined : preset];
+  const old = copies ? undefined : preset;
   openPresetSheet({
-    title: t(old ? 'presets.edit' : 'presets.add'), draft, old, options: () => draft.values.peek(),
-    children: [
-      h(FormatField, { key: 'format', form, kinds: ['video', 'audio'] }),
-      h('div', { key: 'options', class: 'option-groups' }, h(OptionGroups, { form })),
-    ],
+    title: t(old ? 'presets.edit' : 'presets.add'), draft, old, options: () => draft.values.peek(), children: h(Editor, { key: 'editor', draft }),
   });
+}
+
+/** @param {{draft: Draft}} props */
+function Editor({ draft }) {
+  const form = { draft, id: 'preset' };
+  useEffect(() => keepFitted(draft), [draft]);
+  return [
+    h(FormatField, { key: 'format', form, kinds: ['video', 'audio'] }),
+    h('div', { key: 'options', class: 'option-groups' }, h(OptionGroups, { form })),
+    h(Unused, { key: 'unused', form }),
+  ];
 }
 
 /** @param {Preset} preset */

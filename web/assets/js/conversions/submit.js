@@ -3,7 +3,9 @@
 
 import * as api from '../api.js';
 import { channel } from '../channel.js';
+import { kindOf } from './formats.js';
 import { refusalText } from '../nodetext.js';
+import { subtitleFields } from './subtitlefiles.js';
 
 /**
  * A file to convert.
@@ -17,10 +19,12 @@ import { refusalText } from '../nodetext.js';
 /** Emitted when conversions have been accepted, with the ids of the jobs, those of their files, and that of their batch or ''. */
 export const converted = channel();
 
-const most = 500; // files per API call
-
-/** Splits files into the lists of single requests. @param {Input[]} all */
-const partsOf = (all) => [...Map.groupBy(all, ({ temporary }) => Boolean(temporary)).values()]
+/**
+ * Splits files into the lists of single requests. A film with subtitle files from this computer needs its own.
+ * @param {Input[]} all
+ * @param {number} most files per request
+ */
+export const partsOf = (all, most = 500) => [...Map.groupBy(all, (item) => (subtitleFields(item).subtitles ? item : Boolean(item.temporary))).values()]
   .flatMap((some) => Array.from({ length: Math.ceil(some.length / most) }, (_, n) => some.slice(n * most, (n + 1) * most)));
 
 /** A random id. crypto.randomUUID needs HTTPS. */
@@ -36,7 +40,7 @@ const scopeOf = ({ temporary }) => (temporary ? { temporary, key: newID() } : {}
 /**
  * Requests the conversion of some files. Never rejects: wrong is the last error that refused a whole request.
  * @param {Input[]} all
- * @param {object | undefined} ask the body of POST /convert, without the input
+ * @param {{output_format: string} | undefined} ask the body of POST /convert, without the input
  * @param {string} [batch] for files that belong together, but are sent in several calls
  */
 export async function convertMany(all, ask, batch = all.length > 1 ? newID() : '') {
@@ -46,11 +50,12 @@ export async function convertMany(all, ask, batch = all.length > 1 ? newID() : '
   const accepted = new Map(); // id of the job -> id of its file
   /** @type {(Error & {body?: {field?: string}}) | null} */
   let wrong = null;
-  const parts = partsOf(all);
+  const [parts, isVideo] = [partsOf(all), kindOf(ask?.output_format ?? '') === 'video'];
   for (const part of parts) {
     try {
+      const input = { input_files: part.map((item) => item.id ?? item.name), ...(isVideo && subtitleFields(part[0])), ...scopeOf(part[0]) };
       /** @type {{jobs: {job_id: string, error?: string}[]}} */
-      const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask, ...scopeOf(part[0]), ...(batch && { batch }) });
+      const { jobs } = await api.convert({ ...input, ...ask, ...(batch && { batch }) });
       for (const [i, job] of jobs.entries()) {
         if (job.error) refused.push({ item: part[i], why: refusalText(job.error) });
         else if (accepted.has(job.job_id)) parts.push([part[i]]); // temporary files with the same content got one job

@@ -2,7 +2,7 @@
 // The top of the Conversions view: the files that were dropped on it or uploaded last, and what to convert them to. A file that is still
 // uploading is converted when it arrives.
 //
-// For tests and scripts: #tray with [data-name=NAME] [data-action=keep|remove], [data-preset=NAME], [data-format=NAME], #tray-more, #tray-keep, #tray-clear;
+// For tests and scripts: #tray with [data-name=NAME] [data-action=keep|remove], #tray-more, #tray-keep, #tray-clear;
 // #temp-files [data-temp=NAME] [data-action=convert|keep|discard].
 
 import { useEffect } from '../../vendor/preact/hooks.js';
@@ -14,20 +14,21 @@ import { Button, icon } from '../ui/components.js';
 import { FileButton } from '../ui/filebutton.js';
 import { openConvert } from './convert.js';
 import { bytes } from '../format.js';
-import { formatText, kindOf, known, learn, purposeText } from './formats.js';
+import { kindOf } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { mediaGone } from '../media.js';
 import { remember, remembered } from '../prefs.js';
-import { loadPresets, presetFacts, presets } from './presets.js';
 import { view } from '../router.js';
 import { minute } from '../state.js';
 import { converted, convertMany, newID } from './submit.js';
+import { addSubtitles, filmFor, removeSubtitles, subtitlesOf } from './subtitlefiles.js';
+import { Targets } from './targets.js';
 import { discard, expiryText, inputs, keep, keepAll, loadInputs, tempFileLeft } from './tempfiles.js';
-import { cancelUpload, queued, states, Upload } from '../uploads/uploads.js';
+import { cancelUpload, queued, states, subtitlesDropped, Upload } from '../uploads/uploads.js';
 
 /** @typedef {import('./tempfiles.js').TempFile} TempFile */
-/** @typedef {{output_format: string, purpose?: string}} Output */
+/** @typedef {import('./targets.js').Output} Output */
 /**
  * @typedef {object} Slot
  * @property {Upload} upload
@@ -87,6 +88,14 @@ effect(() => {
 const loadInputsSoon = calm(loadInputs, 50, 1000);
 
 queued.on(offer);
+subtitlesDropped.on((/** @type {File[]} */ files, /** @type {(file: File) => void} */ skip) => {
+  const films = slots.peek().filter(({ upload, isSent }) => !isSent && !upload.lasting && kindOfUpload(upload) === 'video').map(({ upload }) => upload);
+  for (const file of files) {
+    const film = filmFor(file.name, films);
+    if (film) addSubtitles(film, file);
+    else skip(file);
+  }
+});
 batchCancelled.on((/** @type {string} */ id) => {
   const needed = new Set(slots.peek().filter(({ batch }) => batch !== id).map(({ upload }) => upload)); // a file may have been dropped twice
   for (const { upload } of slots.peek()) if (!needed.has(upload) && upload.temporary && !upload.media) cancelUpload(upload);
@@ -155,7 +164,7 @@ function statusOf({ upload, output, isSent }) {
 }
 
 /** @param {{slot: Slot}} props */
-function File({ slot }) {
+function Row({ slot }) {
   const { upload, output, why } = slot;
   upload.changes.value; // redraw on any change
   const item = itemOf(slot);
@@ -164,6 +173,9 @@ function File({ slot }) {
     h('span', { class: 'item-text' }, h('bdi', { class: 'item-name' }, item.name),
       h('span', { class: `small ${failure ? 'bad' : 'muted'}` }, failure || statusOf(slot))),
     h('span', { class: 'tray-actions' },
+      subtitlesOf(upload).map((file) => h('span', { key: file.name, class: 'tray-subtitles small', 'data-subtitle-file': file.name },
+        icon('captions', 'icon-small'), h('bdi', null, file.name),
+        h(Button, { icon: 'close', label: t('subtitles.remove', { name: file.name }), run: () => removeSubtitles(file) }))),
       item.temporary && item.id && !output && h(Button, { key: 'keep', action: 'keep', class: 'compact quiet', run: () => keep(item) }, t('temp.keep')),
       h(Button, { key: 'remove', icon: 'close', action: 'remove', label: t('tray.remove', { name: item.name }), run: () => retain((one) => one !== slot) })));
 }
@@ -184,15 +196,9 @@ function Earlier() {
         h(Button, { icon: 'trash', action: 'discard', label: t('temp.deleteName', { name: file.name }), run: () => discard(file) }))))));
 }
 
-/** The presets and formats that suit some files. @param {{waiting: Slot[]}} props */
-function Targets({ waiting }) {
-  useEffect(() => { learn().then(loadPresets).catch((error) => toast(error.message, 'bad')); }, []);
+/** The choices for some files. @param {{waiting: Slot[]}} props */
+function Choices({ waiting }) {
   const hasVideo = waiting.some(({ upload }) => kindOfUpload(upload) === 'video');
-  /** @type {<T extends {kind: string}>(all: T[]) => T[]} */
-  const suited = (all) => (hasVideo ? ['video', 'audio'] : ['audio']).flatMap((kind) => all.filter((one) => one.kind === kind));
-  /** @type {(data: object, title: string, text: string, output: Output) => import('../ui/components.js').Children} */
-  const target = (data, title, text, output) =>
-    h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(output) }, text);
   const temporary = waiting.flatMap(({ upload }) => (upload.temporary ? upload.media : []));
   const isFilm = hasVideo && waiting.length === 1;
   const more = waiting.every(({ upload }) => upload.media) && h(Button, {
@@ -202,13 +208,16 @@ function Targets({ waiting }) {
     isFilm && h('div', { class: 'tray-preview' }, more || h('button', { class: 'button', type: 'button', disabled: true }, t('tray.preview')),
       h('span', { class: 'small muted' }, t(more ? 'tray.previewHint' : 'tray.previewLater'))),
     h('h3', { id: 'tray-title' }, isFilm ? t('tray.orAtOnce') : tn('tray.choose', waiting.length)),
-    h('div', null,
-      suited(known.value.formats).map((one) => target({ 'data-format': one.name }, formatText(one), one.name.toUpperCase(), { output_format: one.name }))),
-    h('div', null, suited(presets.value)
-      .map((one) => target({ 'data-preset': one.name }, presetFacts(one), purposeText(one), { output_format: one.format, purpose: one.name })),
+    h(Targets, { items: waiting.map(itemOf), hasVideo, choose },
       !isFilm && more,
       more && temporary.length > 1 && h(Button, { id: 'tray-keep', class: 'compact quiet', run: () => keepAll(temporary) }, t('batch.keep')),
       h(Button, { id: 'tray-clear', class: 'compact quiet', run: () => retain(({ output }) => output) }, t('tray.clear'))));
+}
+
+/** The key of the text that says where results go. Files that were just added to the library are offered here too. @param {Slot[]} all */
+function destinationOf(all) {
+  const own = all.filter(({ upload }) => !upload.temporary).length;
+  return !own ? 'tray.temporary' : own === all.length ? 'tray.toLibrary' : 'tray.toBoth';
 }
 
 /** The drop zone with its files. */
@@ -217,12 +226,12 @@ export function Tray() {
   const [all, waiting] = [slots.value, unchosen()];
   return h('section', { id: 'tray', class: 'tray', 'aria-label': t('tray.drop') },
     h('div', { class: 'tray-drop' }, icon('upload'),
-      h('div', null, h('strong', null, t('tray.drop')), h('p', { class: 'muted' }, t('tray.temporary')),
+      h('div', null, h('strong', null, t('tray.drop')), h('p', { class: 'muted' }, t(destinationOf(all))),
         all.length === 0 && h('p', { class: 'small muted' }, t('tray.hint'))),
       h(FileButton, { input: 'file-input', class: all.length ? '' : 'primary' }, t('tray.pick')),
       h(FileButton, { input: 'folder-input' }, t('tray.pickFolder'))),
-    all.length > 0 && h('ul', { class: 'tray-files' }, all.slice(0, listed).map((slot) => h(File, { key: `${slot.upload.key} ${Boolean(slot.output)}`, slot })),
+    all.length > 0 && h('ul', { class: 'tray-files' }, all.slice(0, listed).map((slot) => h(Row, { key: `${slot.upload.key} ${Boolean(slot.output)}`, slot })),
       all.length > listed && h('li', { class: 'muted' }, tn('tray.others', all.length - listed))),
-    waiting.length > 0 && h(Targets, { waiting }),
+    waiting.length > 0 && h(Choices, { waiting }),
     h(Earlier, null));
 }

@@ -86,6 +86,7 @@ export default {
   'chart.sizes': '{least} to {most}, highest at {at}',
   'chart.quality': 'Quality ({metric})',
   'chart.scores': '{least} to {most}, lowest at {at}. Dashed line: the target, {target}',
+  'chart.click': 'Click to compare a scene.',
   'spread.done.one': '{n} done',
   'spread.done.other': '{n} done',
 };

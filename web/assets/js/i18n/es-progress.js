@@ -86,6 +86,7 @@ export default {
   'chart.sizes': 'De {least} a {most}, máximo en {at}',
   'chart.quality': 'Calidad ({metric})',
   'chart.scores': 'De {least} a {most}, mínimo en {at}. Línea discontinua: el objetivo, {target}',
+  'chart.click': 'Haz clic para comparar una escena.',
   'spread.done.one': '{n} listo',
   'spread.done.other': '{n} listos',
 };

@@ -14,6 +14,7 @@ import { byId, setText } from '../ui/dom.js';
 import { filesOf, isMedia, isPlaylist, skippedByName } from './localfiles.js';
 import { bytes, percent, span } from '../format.js';
 import { known, learn } from '../conversions/formats.js';
+import { isSubtitleFile, subtitleTypes } from '../conversions/subtitlefiles.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { keys } from '../ui/listkeys.js';
@@ -106,6 +107,8 @@ const isFolded = signal(matchMedia('(max-width: 47.5em)').matches); // the panel
 export const states = signal(0);
 /** Emitted with new and resumed uploads of media files, and an object that is the same for all of one drop. */
 export const queued = channel();
+/** Emitted with the subtitle files among temporary files, and a function for those that go with no film. */
+export const subtitlesDropped = channel();
 
 /** How many there are in each state. */
 const counts = computed(() => {
@@ -207,11 +210,16 @@ async function add(chosen, temporary = addsTemporary()) {
   const above = shownFolder(); // uploads go into the folder that is shown
   await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
   const stored = temporary && sentBefore.size > 0 ? await api.tempFiles().catch(() => []) : [];
+  const subtitles = /** @type {File[]} */ ([]);
   for await (const part of parts) {
     const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
     for (const found of part) {
       const { file } = found;
-      if (temporary && (skippedByName(found) || !isMedia(found))) { // covers, subtitles and playlists would go into the library
+      if (temporary && !skippedByName(found) && isSubtitleFile(file.name)) {
+        subtitles.push(file);
+        continue;
+      }
+      if (temporary && (skippedByName(found) || !isMedia(found))) { // covers and playlists would go into the library
         skip(found.path || file.name, skippedByName(found) || 'noMedia');
         continue;
       }
@@ -234,6 +242,7 @@ async function add(chosen, temporary = addsTemporary()) {
     if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);
     pump();
   }
+  subtitlesDropped.emit(subtitles, (/** @type {File} */ { name }) => skipped.push({ path: name, reason: t('subtitles.noFilm') }));
   report(skipped);
 }
 
@@ -420,12 +429,13 @@ function speed({ marks: [first, ...more] }) {
 }
 
 /** The accept attribute of a file input. Browsers have no MIME type, or a wrong one, for many extensions. */
-export const acceptedTypes = () => ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
+export const acceptedTypes = (forConverting = true) =>
+  ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`), ...(forConverting ? subtitleTypes : [])].join();
 
 /** The buttons for uploading files or a whole folder. */
 export function ChooseFiles() {
   if (!user.value || onlyPlays.value) return null;
-  const accept = acceptedTypes();
+  const accept = acceptedTypes(addsTemporary());
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
     const files = [...(input.files ?? [])];
     if (askedFor) resume(files, askedFor);

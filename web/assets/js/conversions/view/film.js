@@ -1,23 +1,24 @@
 // @ts-check
 // The Convert view: the whole window for one film, which shows what the conversion will do before it starts.
 //
-// For tests and scripts: #convert-preset, #convert-notes li[data-lost], #convert-estimate[data-state=waiting|refining|done|failed].
+// For tests and scripts: #convert-preset, #convert-notes li[data-lost].
 
 import { useEffect, useMemo } from '../../../vendor/preact/hooks.js';
 import { h } from '../../../vendor/preact/preact.js';
 import { Comparison } from './comparison.js';
 import { icon } from '../../ui/components.js';
 import { CropField } from './crop.js';
-import { bytes, minutes, span } from '../../format.js';
-import { optionAbout, optionText, purposeText } from '../formats.js';
-import { t, tn } from '../../i18n.js';
+import { Estimate } from './estimate.js';
+import { purposeText } from '../formats.js';
+import { t } from '../../i18n.js';
 import { noteText } from '../../nodetext.js';
-import { attributesOf, FormatField, OptionGroups, Slider } from '../options.js';
-import { OrderForm, outputText, presetsFor, SavePreset } from '../orderform.js';
+import { FormatField, OptionGroups } from '../options.js';
+import { offeredPresets, OrderForm, presetsFor, SavePreset } from '../orderform.js';
 import { PriorityField } from '../priority.js';
+import { CodecField, QualityField, sizeChoices } from './quality.js';
 import { Samples } from './samples.js';
 import { Timeline } from './timeline.js';
-import { BurnField, TrackList, VideoTrack } from './tracks.js';
+import { BurnField, SubtitleFiles, trackChoices, TrackList, VideoTrack } from './tracks.js';
 
 /** @typedef {import('../order.js').Order} Order */
 /** @typedef {import('./samples.js').Track} Track */
@@ -27,13 +28,18 @@ export function FilmView({ order }) {
   const { draft } = order;
   const samples = useMemo(() => new Samples(order.items.peek()[0], draft), [order]);
   useEffect(() => samples.start(), [samples]);
+  useEffect(() => order.start({
+    presets: () => presetsFor(order),
+    choices: () => [...sizeChoices(samples.plan.value?.input_size_bytes ?? 0), ...trackChoices(draft, samples.plan.value?.tracks ?? [])],
+  }), [samples]);
   const refusal = order.refusal.value ?? samples.refusal.value;
   const form = { draft, id: 'convert', wrong: refusal?.field };
-  const { tracks = [], options: planned = {}, input_seconds: seconds } = samples.plan.value ?? {};
+  const { tracks = [], options: planned = {}, input_seconds: seconds, input_size_bytes: size = 0 } = samples.plan.value ?? {};
   const { pictures } = samples;
-  const [crf, crop, burn] = ['crf', 'crop', 'burn_subtitles'].map((name) => draft.options.value.find((option) => option.name === name));
+  const isCopied = tracks.some(({ type, action }) => type === 'video' && action === 'copy');
+  const [codec, crop, burn] = ['video_codec', 'crop', 'burn_subtitles'].map((name) => draft.options.value.find((option) => option.name === name));
   const own = {
-    crf: null, from: null, to: null,
+    video_codec: null, crf: null, from: null, to: null,
     crop: crop && h(CropField, { key: 'crop', form, option: crop, found: planned.crop }),
     burn_subtitles: burn && h(BurnField, { key: 'burn', form, option: burn, tracks }),
   };
@@ -45,11 +51,14 @@ export function FilmView({ order }) {
       h('div', { class: 'convert-settings' },
         h(PresetField, { order }),
         h(FormatField, { form, kinds: order.kinds }),
-        h('div', { class: 'field' }, crf && h(Quality, { form, option: crf, tracks }), h(VideoTrack, { tracks })),
+        codec && h(CodecField, { form, option: codec }),
+        codec && h(QualityField, { form, size, isCopied }),
+        h(VideoTrack, { tracks }),
         h(TrackList, { form, tracks, type: 'audio', label: t('convert.group.audio') }),
         h(TrackList, { form, tracks, type: 'subtitle', label: t('convert.group.subtitles') }),
+        codec && h(SubtitleFiles, { film: order.items.value[0] }),
         h('div', { class: 'option-groups' }, h(OptionGroups, { form, own, more: h(PriorityField, { priority: order.priority }) })),
-        h(SavePreset, { order }))));
+        h(SavePreset, { order, tracks }))));
 }
 
 /** The label of the result while there is no sample. @param {Track[]} tracks */
@@ -61,7 +70,7 @@ function labelOfVideo(tracks) {
 /** @param {{order: Order}} props */
 function PresetField({ order }) {
   const { draft } = order;
-  const all = presetsFor(order);
+  const all = offeredPresets(order);
   const custom = '/'; // no preset has this name
   const value = draft.preset.value?.name ?? (Object.keys(draft.general.value).length ? custom : '');
   return h('div', { class: 'field' }, h('label', { for: 'convert-preset' }, t('convert.for')),
@@ -75,18 +84,6 @@ function PresetField({ order }) {
     all.map((preset) => h('option', { key: preset.name, value: preset.name }, purposeText(preset)))));
 }
 
-/** @param {{form: import('../options.js').Form, option: import('../formats.js').Option, tracks: Track[]}} props */
-function Quality({ form, option, tracks }) {
-  const { crf = '', ...others } = form.draft.values.value;
-  const instead = optionAbout('crf')?.conflicts?.find((name) => name in others);
-  const isCopied = !crf && tracks.some(({ type, action }) => type === 'video' && action === 'copy');
-  const text = instead ? optionText(instead) : isCopied ? t('compare.original') : `CRF ${crf || option.default}`;
-  return [
-    h('label', { key: 'label', for: 'convert-option-crf' }, t('convert.quality')),
-    h(Slider, { ...attributesOf(form, 'crf'), key: 'slider', option, value: crf, text, set: (value) => form.draft.set({ crf: value }) }),
-  ];
-}
-
 /** What will be lost or changed. @param {{samples: Samples}} props */
 function Notes({ samples: { plan, refusal } }) {
   const notes = refusal.value ? [] : plan.value?.note_details?.toSorted((a, b) => Number(b.lost) - Number(a.lost)) ?? [];
@@ -96,19 +93,4 @@ function Notes({ samples: { plan, refusal } }) {
     h('h3', { id: 'convert-notes-title', hidden: !notes.length }, t('convert.notes')),
     h('ul', { 'aria-live': 'polite' }, notes.map((note) =>
       h('li', { key: note.text, 'data-lost': note.lost }, icon(note.lost ? 'alert' : 'info', 'icon-small'), noteText(note)))));
-}
-
-/** @param {{order: Order, samples: Samples}} props */
-function Estimate({ order, samples: { plan, estimate: { value: estimate }, estimateFailure: { value: failure }, refusal } }) {
-  const state = failure || refusal.value ? 'failed' : !estimate ? 'waiting' : estimate.next ? 'refining' : 'done';
-  const from = bytes(plan.value?.input_size_bytes);
-  let text = t(state === 'failed' ? 'estimate.none' : 'estimate.waiting');
-  if (estimate) {
-    const { expected: { size_bytes: size, duration_seconds: seconds }, machines } = estimate;
-    const time = seconds < 60 ? span(Math.ceil(seconds)) : minutes(seconds);
-    text = tn('estimate.about', machines, { size: bytes(Number(size.toPrecision(2))), time });
-  }
-  return h('div', { id: 'convert-estimate', class: 'convert-estimate', 'data-state': state },
-    h('p', { role: 'status', 'aria-busy': state === 'refining' }, h('strong', null, plan.value ? `${from} → ${text}` : state === 'waiting' && text)),
-    h('p', { class: 'small muted', id: 'convert-output' }, failure || outputText(order)));
 }

@@ -2,8 +2,10 @@
 // Asks the node what a conversion would do: its plan, a frame before and after, and its size and time. A change cancels what it makes obsolete.
 
 import { computed, effect, signal } from '../../../vendor/preact/signals.js';
+import { kindOf } from '../formats.js';
 import { refusalOf } from '../order.js';
 import { askNode, Pictures } from './pictures.js';
+import { subtitleFields } from '../subtitlefiles.js';
 import { whenever } from '../whenever.js';
 
 /** @typedef {import('../order.js').Refusal} Refusal */
@@ -16,6 +18,7 @@ import { whenever } from '../whenever.js';
  * @property {string} [title]
  * @property {boolean} [default]
  * @property {boolean} [forced]
+ * @property {boolean} [from_file]
  * @property {string} action copy, encode, burn or drop
  * @property {string} reason
  * @property {TrackFormat} source
@@ -31,9 +34,18 @@ import { whenever } from '../whenever.js';
  * @property {number} [input_seconds]
  * @property {boolean} [finds_crf]
  */
-/** @typedef {{expected: {size_bytes: number, duration_seconds: number, crf?: number}, machines: number, next?: string}} Estimate */
+/**
+ * @typedef {object} Estimate
+ * @property {{size_bytes: number, duration_seconds: number, crf?: number}} expected
+ * @property {number[]} [size_range_bytes]
+ * @property {number[]} [duration_range_seconds]
+ * @property {number} [wait_seconds]
+ * @property {number} machines
+ * @property {number} [paused_machines]
+ * @property {string} [next]
+ */
 
-const typing = 250; // ms without a change until the node is asked
+const typing = 200; // ms without a change until the node is asked
 
 /** Options that do not change the picture at a position. */
 const isBesidePicture = /^(audio|subtitle|channels$|sample_rate$|bit_depth$|loudness$|bitrate$|camera_data$)/;
@@ -51,20 +63,28 @@ export class Samples {
   #pictured = signal(''); // the last request for which a picture was shown
   #crf = signal(0); // that an estimate has found
   #draft;
-  #input;
+  #item;
 
   /** @param {import('../submit.js').Input} item @param {import('../draft.js').Draft} draft */
-  constructor({ id, temporary }, draft) {
+  constructor(item, draft) {
     this.#draft = draft;
-    this.#input = { input_file: id, temporary };
+    this.#item = item;
   }
 
+  /** The fields of a request that add subtitle files. @param {string} format */
+  #files(format) {
+    return kindOf(format) === 'video' ? subtitleFields(this.#item) : {};
+  }
+
+  /** The current settings as a request, without the input. */
+  #request = computed(() => ({ ...this.#draft.request.value, ...this.#files(this.#draft.format.value) }));
+
   /** Whether the plan is that of the current settings. */
-  isPlanned = computed(() => this.#planned.value === JSON.stringify(this.#draft.request.value));
+  isPlanned = computed(() => this.#planned.value === JSON.stringify(this.#request.value));
 
   /** @param {string} route @param {object} request @param {AbortSignal} cancelled @param {Record<string, unknown>} [query] */
   #ask(route, request, cancelled, query = {}) {
-    return askNode(`/convert/${route}`, { ...this.#input, ...request }, query, cancelled);
+    return askNode(`/convert/${route}`, { input_file: this.#item.id, temporary: this.#item.temporary, ...request }, query, cancelled);
   }
 
   /** What the pictures show. */
@@ -73,12 +93,13 @@ export class Samples {
     if (!this.isPlanned.value || (findsCRF && !this.#crf.value)) return null;
     const shown = Object.fromEntries(Object.entries(options).filter(([name]) => !isBesidePicture.test(name) || 'size_mb' in options));
     for (const end of ['from', 'to']) if (end in shown && !('size_mb' in options)) Object.assign(shown, { from: undefined, to: undefined, copy: 'never' });
-    return { request: { output_format: format, options: shown }, crf: findsCRF ? this.#crf.value : null };
+    const needsFiles = 'burn_subtitles' in options || 'size_mb' in options;
+    return { request: { output_format: format, options: shown, ...(needsFiles && this.#files(format)) }, crf: findsCRF ? this.#crf.value : null };
   }
 
   /** Starts to follow the draft, and returns the function that cancels everything. */
   start() {
-    const planning = whenever(() => this.#draft.request.value, async (request, cancelled) => {
+    const planning = whenever(() => (this.#draft.isFitted.value && !this.isPlanned.value ? this.#request.value : null), async (request, cancelled) => {
       const plan = await this.#ask('plan', { ...request, estimate: true }, cancelled);
       [this.plan.value, this.refusal.value, this.#planned.value] = [plan, null, JSON.stringify(request)];
     }, (error) => { [this.refusal.value, this.#planned.value] = [refusalOf(error), '']; }, () => (this.plan.peek() ? typing : 0));
@@ -92,8 +113,8 @@ export class Samples {
       if (this.isPlanned.value && (isShown.value || failure.value || this.plan.value?.finds_crf)) this.#pictured.value = this.#planned.value;
     });
     const planned = () => {
-      const { output_format: format, options } = this.plan.value ?? {};
-      return this.isPlanned.value && this.#pictured.value === this.#planned.value ? { output_format: format, options } : null;
+      const { output_format: format = '', options } = this.plan.value ?? {};
+      return this.isPlanned.value && this.#pictured.value === this.#planned.value ? { output_format: format, options, ...this.#files(format) } : null;
     };
     const forgetting = effect(() => { if (!this.isPlanned.value) [this.estimate.value, this.estimateFailure.value, this.#crf.value] = [null, '', 0]; });
     const estimating = whenever(planned, (request, cancelled) => this.#refine(request, cancelled), (error) => {

@@ -1,12 +1,16 @@
 // @ts-check
 // The tracks of a film, and what the conversion does with each.
 //
-// For tests and scripts: [data-track="video"], [data-track="audio:N"] and [data-track="subtitle:N"] with data-action-planned=copy|encode|burn|drop.
+// For tests and scripts: [data-track="video"], [data-track="audio:N"] and [data-track="subtitle:N"] with data-action-planned=copy|encode|burn|drop;
+// an audio track has a select for its codec. #subtitle-input adds a subtitle file, and [data-subtitle-file=NAME] has one.
 
 import { h } from '../../../vendor/preact/preact.js';
+import { Button, icon, Select } from '../../ui/components.js';
 import { decimal } from '../../format.js';
-import { currentLanguage, has, t } from '../../i18n.js';
-import { attributesOf, OptionField } from '../options.js';
+import { has, t } from '../../i18n.js';
+import { attributesOf, languageText, OptionField } from '../options.js';
+import { addSubtitles, removeSubtitles, subtitlesOf, subtitleTypes } from '../subtitlefiles.js';
+import { isByNumber, mainOf, parseTracks, tracksText } from '../tracklist.js';
 
 /** @typedef {import('./samples.js').Track} Track */
 /** @typedef {import('../options.js').Form} Form */
@@ -17,26 +21,19 @@ const codecs = {
   subrip: 'SRT', mov_text: 'MP4 Text', webvtt: 'WebVTT', hdmv_pgs_subtitle: 'PGS', dvd_subtitle: 'VobSub', dvb_subtitle: 'DVB',
 };
 
+/** @param {string} codec */
+const codecText = (codec) => codecs[codec] ?? codec.replace(/^(pcm)_.*/, '$1').toUpperCase();
+
 /** @param {import('./samples.js').TrackFormat} format */
 const formatOf = ({ codec = '', width, height, fps, channels = 0 }) => [
-  codecs[codec] ?? codec.replace(/^(pcm)_.*/, '$1').toUpperCase(), width && height && `${width}×${height}`, fps && `${decimal(fps, 2)} fps`,
+  codecText(codec), width && height && `${width}×${height}`, fps && `${decimal(fps, 2)} fps`,
   channels > 0 && ({ 1: t('tracks.mono'), 2: t('tracks.stereo'), 6: '5.1', 8: '7.1' }[channels] ?? t('tracks.channels', { n: channels })),
 ].filter(Boolean).join(' ');
 
-/** @param {string} code */
-function languageOf(code) {
-  try {
-    const name = code === 'und' ? '' : new Intl.DisplayNames([currentLanguage()], { type: 'language' }).of(code) ?? code;
-    return name.charAt(0).toUpperCase() + name.slice(1);
-  } catch {
-    return code; // files may have any text there
-  }
-}
-
 /** @param {Track} track */
-const nameOf = ({ language, title, number, forced }) => [
-  [...new Set([language && languageOf(language), title])].filter(Boolean).join(' · ') || t('tracks.numbered', { n: number ?? '' }),
-  forced && t('tracks.forced'),
+const nameOf = ({ language, title, number, forced, from_file: isFile }) => [
+  [...new Set([language && languageText(language), title])].filter(Boolean).join(' · ') || t('tracks.numbered', { n: number ?? '' }),
+  forced && t('tracks.forced'), isFile && t('tracks.fromFile'),
 ].filter(Boolean).join(' ');
 
 /** @param {Track} track */
@@ -64,43 +61,84 @@ export function VideoTrack({ tracks }) {
   return video && h('p', { class: 'small muted', 'data-track': 'video', 'data-action-planned': video.action }, fateOf([video]));
 }
 
+/** The codecs that an audio track of a video can get. @param {Form['draft']} draft */
+const audioCodecs = (draft) => (draft.about.value?.kind === 'video' && draft.options.value.find(({ name }) => name === 'audio_codec')?.values) || [];
+
+/** The options and values that the controls for tracks offer. @param {Form['draft']} draft @param {Track[]} tracks */
+export function trackChoices(draft, tracks) {
+  const numbers = (/** @type {string} */ type) => numbered(tracks, type).flatMap(([number]) => (number ? String(number) : []));
+  return /** @type {[string, string][]} */ ([
+    ...numbers('audio').flatMap((number) => [number, ...audioCodecs(draft).map((codec) => `${number}:codec=${codec}`)]).map((value) => ['audio', value]),
+    ...numbers('subtitle').flatMap((number) => [['subtitle', number], ['burn_subtitles', number]]),
+  ]);
+}
+
 /** The audio or subtitle tracks, to choose from. @param {{form: Form, tracks: Track[], type: string, label: string}} props */
 export function TrackList({ form: { draft }, tracks, type, label }) {
   const all = numbered(tracks, type);
-  const { [type]: list = '', [`${type}_languages`]: languages } = draft.values.value;
+  const { [type]: list, [`${type}_languages`]: languages } = draft.values.value;
   const isAudioOnly = draft.about.value?.kind === 'audio';
   if (!all.length || (isAudioOnly && type !== 'audio')) return null;
-  // The list in the options counts at once, and also while the node refuses it.
-  const entries = list.split(';').map((entry) => entry.trim()).filter(Boolean);
-  const isByNumber = entries.length > 0 && entries.every((entry) => /^\d+\s*(:|$)/.test(entry));
-  const planned = languages === 'none' ? [] : all.filter(([number, same]) => number && same.some(isKept)).map(([number]) => String(number));
-  const kept = isByNumber ? entries : planned;
-  const numberIn = (/** @type {string} */ entry) => Number.parseInt(entry, 10);
+  const planned = languages === 'none' ? [] : all.filter(([number, same]) => number && same.some(isKept)).map(([number, [track]]) => {
+    const named = parseTracks(list).find(({ source }) => languageText(source) === languageText(track.language ?? 'und')); // by a preset
+    return { source: String(number), settings: named?.settings ?? {} };
+  });
+  const kept = isByNumber(list) ? parseTracks(list) : planned; // the list counts at once, and also while the node refuses it
+  const usual = String(all.find(([, same]) => same.some((track) => track.default && isKept(track)))?.[0]);
 
-  /** @param {number} number @param {boolean} on */
-  const choose = (number, on) => {
-    const others = on && isAudioOnly ? [] : kept.filter((entry) => numberIn(entry) !== number);
-    const next = (on ? [...others, String(number)] : others).sort((a, b) => numberIn(a) - numberIn(b));
-    const main = next.indexOf(String(all.find(([, same]) => same.some((track) => track.default && isKept(track)))?.[0]));
-    if (type === 'audio' && main > 0 && !next.some((entry) => entry.includes('default'))) next[main] += ':default'; // otherwise the first would be
-    draft.set(next.length ? { [type]: next.join(';') } : { [`${type}_languages`]: 'none' });
+  /** @param {typeof kept} entries */
+  const keep = (entries) => {
+    const sorted = entries.toSorted((a, b) => Number(a.source) - Number(b.source));
+    const losesDefault = type === 'audio' && mainOf(sorted)?.settings.default !== 'true' && sorted[0]?.source !== usual; // the first would get it
+    const main = losesDefault && sorted.find(({ source }) => source === usual);
+    const next = sorted.map((entry) => (entry === main ? { ...entry, settings: { ...entry.settings, default: 'true' } } : entry));
+    draft.set(next.length ? { [type]: tracksText(next) } : { [`${type}_languages`]: 'none' });
   };
+  /** @type {(source: string, on: boolean) => void} */
+  const choose = (source, on) => keep([...(isAudioOnly ? [] : kept.filter((entry) => entry.source !== source)), ...(on ? [{ source, settings: {} }] : [])]);
+
   return h('fieldset', { class: 'choices tracks' }, h('legend', { class: 'label' }, label),
-    all.flatMap(([number, same]) => (number ? [same] : same.map((track) => [track])).map((one, at) => h('label', {
-      key: `${number} ${at}`, class: 'checkbox', 'data-track': `${type}:${number}`, 'data-action-planned': one[0].action,
-    },
-    h('input', {
-      type: isAudioOnly ? 'radio' : 'checkbox', name: type, disabled: !number,
-      checked: number ? kept.some((entry) => numberIn(entry) === number) : isKept(one[0]),
-      onChange: (/** @type {{currentTarget: HTMLInputElement}} */ event) => choose(number, event.currentTarget.checked),
-    }),
-    h('span', null, h('bdi', null, nameOf(one[0])), h('span', { class: 'small muted', 'data-lost': one.every(isHarmed) }, fateOf(one)))))));
+    all.flatMap(([number, same]) => (number ? [same] : same.map((track) => [track])).map((one, at) => {
+      const [source, name] = [String(number), nameOf(one[0])];
+      const entry = kept.find((other) => other.source === source);
+      const { codec = '' } = entry?.settings ?? {};
+      const choices = type === 'audio' && entry ? audioCodecs(draft).filter((other) => other === codec || draft.offers(type, `${source}:codec=${other}`)) : [];
+      return h('div', { key: `${number} ${at}`, class: 'track', 'data-track': `${type}:${number}`, 'data-action-planned': one[0].action },
+        h('label', { class: 'checkbox' },
+          h('input', {
+            type: isAudioOnly ? 'radio' : 'checkbox', name: type, checked: number ? Boolean(entry) : isKept(one[0]),
+            disabled: !number || (!entry && !draft.offers(type, source)),
+            onChange: (/** @type {{currentTarget: HTMLInputElement}} */ event) => choose(source, event.currentTarget.checked),
+          }),
+          h('span', null, h('bdi', null, name), h('span', { class: 'small muted', 'data-lost': one.every(isHarmed) }, fateOf(one)))),
+        choices.length > 0 && h(Select, {
+          label: t('tracks.codecOf', { name }), value: codec, choices: ['', ...choices],
+          text: (other) => (other === 'copy' ? t('tracks.copy') : codecText(other) || t('convert.automatic')),
+          choose: (next) => keep(kept.map((other) => (other === entry ? { source, settings: { ...other.settings, codec: next } } : other))),
+        }));
+    })));
+}
+
+/** The subtitle files from this computer, and the button that adds one. @param {{film: import('../submit.js').Input}} props */
+export function SubtitleFiles({ film: { id: media } }) {
+  /** @param {{currentTarget: HTMLInputElement}} event */
+  const add = async ({ currentTarget: input }) => {
+    for (const file of [...(input.files ?? [])]) await addSubtitles({ media }, file);
+    input.value = ''; // so that the same file can be chosen again
+  };
+  return h('div', { class: 'subtitle-files' },
+    subtitlesOf({ media }).map((file) => h('div', { key: file.name, class: 'track', 'data-subtitle-file': file.name },
+      icon('captions', 'icon-small'), h('bdi', { class: 'small' }, file.name),
+      h(Button, { icon: 'close', label: t('subtitles.remove', { name: file.name }), run: () => removeSubtitles(file) }))),
+    h(Button, { icon: 'plus', class: 'compact quiet', run: () => document.getElementById('subtitle-input')?.click() }, t('subtitles.add')),
+    h('input', { id: 'subtitle-input', type: 'file', accept: subtitleTypes.join(), multiple: true, hidden: true, onChange: add }));
 }
 
 /** Chooses the subtitles to burn in. @param {{form: Form, option: import('../formats.js').Option, tracks: Track[]}} props */
 export function BurnField({ form, option, tracks }) {
   const value = form.draft.values.value[option.name] ?? '';
-  const choices = new Map([['', t('convert.notSet')], ...numbered(tracks, 'subtitle').filter(([number]) => number)
+  const choices = new Map([['', t('convert.notSet')], ...numbered(tracks, 'subtitle')
+    .filter(([number]) => number && (String(number) === value || form.draft.offers(option.name, String(number))))
     .map(([number, [track]]) => /** @type {[string, string]} */ ([String(number), `${nameOf(track)} (${formatOf(track.source)})`]))]);
   if (!choices.has(value)) choices.set(value, value);
   return h(OptionField, { form, option }, h('select', {
