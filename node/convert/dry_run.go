@@ -3,6 +3,7 @@ package convert
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 
 	"malla/cluster/state"
@@ -54,7 +55,7 @@ func (p *Planner) Outcomes(item *state.Media, asks []state.Conversion) (losses [
 			refusals[i] = UserError(err)
 			continue
 		}
-		for _, n := range append(d.notes, d.plan.ChannelNotes()...) {
+		for _, n := range slices.Concat(d.notes, d.plan.ChannelNotes(), d.plan.ChosenDownmixNotes()) {
 			if n.Lost {
 				losses[i] = append(losses[i], api.JobNote(n))
 			}

@@ -132,6 +132,17 @@ func (p Plan) ChannelNotes() (all []note.Note) {
 	return all
 }
 
+// ChosenDownmixNotes is like [Plan.ChannelNotes] for the tracks that an option mixes down. Whoever chose only a preset may not expect that.
+func (p Plan) ChosenDownmixNotes() (all []note.Note) {
+	sounds := p.Tracks.Sounds()
+	for i, sound := range sounds {
+		if chosen := p.Audio.For(sound).Channels; chosen != 0 && chosen < sound.Channels {
+			all = append(all, note.MixedDown.With(note.Track("audio", i, len(sounds)), strconv.Itoa(sound.Channels), strconv.Itoa(chosen)))
+		}
+	}
+	return all
+}
+
 func isLossless(sound media.Stream) bool {
 	companded := sound.Codec == "pcm_alaw" || sound.Codec == "pcm_mulaw"
 	return sound.SampleFormat() != "" && !companded || strings.HasPrefix(sound.Profile, "DTS-HD MA")

@@ -190,6 +190,12 @@ func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
 	do(t, page, "open its details", chromedp.Reload(), click(`#jobs [data-action="details"]`),
 		present(`#job-work .spread rect`), present(`[data-chart="size"] rect + rect`))
 	mentions(t, page, "#job-pieces", "Segment 1"+"0:00–")
+	mentions(t, page, `[data-chart="size"] .chart-scale`, "kbit/s")
+	last := eval[float64](t, page, `document.querySelector('[data-chart="size"] rect:last-of-type').x.baseVal.value`)
+	do(t, page, "click the last segment in the chart", click(`[data-chart="size"] rect:last-of-type`), visible("#compare-dialog "+compared))
+	if at := eval[float64](t, page, `Number(document.querySelector('#timeline-position').value)`); at < last {
+		t.Errorf("the comparison is at %v s, want the segment from %v s", at, last)
+	}
 }
 
 func TestConversionTakesEncoderSettingsAndTracks(t *testing.T) {

@@ -34,12 +34,16 @@ func filmWithTracks(t *testing.T, picture string, seconds int) []byte {
 		"-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "title=Commentary", "-metadata:s:s:0", "language=spa")
 }
 
-func setOption(name, value string) chromedp.Action[chromedp.Void] {
+func setValue(selector, value string) chromedp.Action[chromedp.Void] {
 	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) { // SetValue cannot set an empty one
 		_, err := chromedp.Evaluate[bool](fmt.Sprintf(`(el => (el.value = %q, ['input', 'change'].every((name) => el.dispatchEvent(new Event(name)))))(
-			document.querySelector('#convert-option-%s'))`, value, name))(ctx, t)
+			document.querySelector(%q))`, value, selector))(ctx, t)
 		return chromedp.Void{}, err
 	}
+}
+
+func setOption(name, value string) chromedp.Action[chromedp.Void] {
+	return setValue("#convert-option-"+name, value)
 }
 
 const compared = `#comparison[data-state="shown"] [data-side="result"]`
@@ -64,7 +68,8 @@ func TestConvertViewFromSetupToDownloadInOneTab(t *testing.T) {
 
 	do(t, page, "drop a film", to("conversions"), chooseFiles(nodetest.File(t, "Teal.mkv", filmWithTracks(t, "color=teal:s=1280x720", 3))),
 		click("#tray-more"))
-	do(t, page, "choose a quality and tracks", present(`[data-track="audio:2"]`), setOption("crf", "28"), setOption("channels", "2"),
+	do(t, page, "choose a quality and tracks", present(`[data-track="audio:2"]`), chromedp.SetValue(chromedp.CSS("#convert-format"), "mp4"),
+		setOption("video_codec", "libx264"), setOption("crf", "28"), setOption("channels", "2"),
 		setOption("preset", "veryslow"), // so that malla splits even this short film, into few segments
 		click(`[data-track="audio:2"] input`), present(`[data-track="audio:2"][data-action-planned="drop"]`))
 	do(t, page, "compare", visible(compared))
@@ -119,8 +124,10 @@ func TestConvertViewShowsWhatWillHappen(t *testing.T) {
 
 	do(t, page, "convert a song first", click(in("song.wav", "more")), click(of("convert")), present(offered("flac")),
 		chromedp.SetValue(chromedp.CSS("#convert-format"), "flac"), click("#convert-submit"), hidden("#convert-dialog"))
-	do(t, page, "open the film", click(in("film.mkv", "more")), click(of("convert")), visible(`#comparison[data-state="shown"]`), absent(compared))
-	becomes(t, page, "it is not taken for a song", value("convert-format"), "mp4")
+	do(t, page, "open the film", click(in("film.mkv", "more")), click(of("convert")), visible(compared))
+	becomes(t, page, "it is not taken for a song", value("convert-format"), "mkv")
+	do(t, page, "choose the defaults, which copy it", setValue("#convert-preset", ""), setValue("#convert-format", "mp4"),
+		present(`[data-track="video"][data-action-planned="copy"]`), visible(`#comparison[data-state="shown"]`), absent(compared))
 	mentions(t, page, `[data-track="audio:1"]`, "AC-3 5.1 → AAC 5.1")
 	becomes(t, page, "no limit promises the original", `['size_mb', 'target_ssim', 'video_bitrate']
 		.map((name) => document.querySelector('#convert-option-' + name))

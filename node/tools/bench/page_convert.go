@@ -36,7 +36,7 @@ const openConvertView = `(async () => {
 	return [compared, estimated];
 })()`
 
-// filmInFullHD returns real footage with grain in HEVC, which the default settings must encode.
+// filmInFullHD returns real footage with grain in HEVC.
 func (s settings) filmInFullHD(ctx context.Context) (string, error) {
 	source, err := s.realFilm(ctx)
 	if err != nil {
@@ -75,8 +75,8 @@ func firstComparison(ctx context.Context, s settings, out *report) (err error) {
 	var compared, estimated, bare []float64
 	for range 5 {
 		began := time.Now()
-		if _, err := timedCommand(exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-ss", "12", "-i", film, "-frames:v", "29", "-c:v", "libx264",
-			"-f", "null", "-")); err != nil {
+		if _, err := timedCommand(exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-v", "error", "-ss", "12", "-i", film, "-frames:v", "29", "-c:v", "libx265",
+			"-crf", "26", "-x265-params", "log-level=error", "-f", "null", "-")); err != nil {
 			return err
 		}
 		bare = append(bare, took(began))
@@ -89,7 +89,7 @@ func firstComparison(ctx context.Context, s settings, out *report) (err error) {
 		}
 		compared, estimated = append(compared, times[0]), append(estimated, times[1])
 	}
-	out.title("The Convert view for a 1080p film in HEVC, with the default settings")
+	out.title("The Convert view for a 1080p film in HEVC, with the preset that it opens with")
 	out.table([][]string{
 		{"", "median", "longest", "times ffmpeg", "limit", "verdict"},
 		{"first comparison", ms(median(compared)), ms(quantile(compared, 1)), ratio(median(compared) / median(bare)), ms(comparisonLimit),

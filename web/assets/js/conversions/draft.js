@@ -38,6 +38,8 @@ export class Draft {
   #fitted = signal(''); // the settings for which that is known
   /** The choices that the node refuses; null until it has answered. */
   refused = signal(/** @type {Set<string> | null} */ (null));
+  /** Whether those are the choices that it refuses with the current settings. */
+  hasChoices = signal(false);
   /** The preset that was chosen last. */
   basis = signal(/** @type {Preset | null} */ (null));
   /** Choices that the format or the codec does not take. They return with one that does. @type {Values} */

@@ -2,7 +2,7 @@
 // Keeps a draft within what the node accepts. Choices that it would always refuse are not offered. If two settings do not go together, the
 // newer one counts, and the other waits. The node alone knows the rules, so the page has none to keep up to date.
 
-import { batch } from '../../vendor/preact/signals.js';
+import { batch, computed } from '../../vendor/preact/signals.js';
 import { choicesOf, known, optionAbout } from './formats.js';
 import { outcomesOf } from './outcomes.js';
 import { whenever } from './whenever.js';
@@ -97,9 +97,12 @@ export function keepFitted(draft, { items = () => [], extras = () => null, choic
   }, () => {}, () => dragging);
 
   const question = () => (draft.isFitted.value ? { all: choicesToCheck(draft, choices(), presets()), extras: extras() } : null);
+  const offer = (/** @type {Set<string>} */ refused) => { [draft.refused.value, draft.hasChoices.value] = [refused, true]; };
   const offering = whenever(question, async ({ all }, cancelled) => {
     const refused = await refusedOf(all, judge(cancelled));
-    draft.refused.value = refused.has(`output_format=${draft.format.peek()}`) ? new Set() : refused; // then its error says why
-  }, () => { draft.refused.value = new Set(); }, () => (draft.refused.peek() ? resting : 0));
-  return () => [fitting, offering].forEach((stop) => stop());
+    offer(refused.has(`output_format=${draft.format.peek()}`) ? new Set() : refused); // then its error says why
+  }, () => offer(new Set()), () => (draft.refused.peek() ? resting : 0));
+  const asked = computed(() => JSON.stringify(question()));
+  const outdating = asked.subscribe(() => { draft.hasChoices.value = false; });
+  return () => [fitting, offering, outdating].forEach((stop) => stop());
 }

@@ -42,9 +42,10 @@ export const SavePreset = ({ order: { draft }, tracks }) =>
 
 /**
  * The form. Its footer never scrolls, so a refusal is always seen. With needsButton, Enter in a field does not convert.
- * @param {{order: Order, refusal: import('./order.js').Refusal | null, foot: Children, needsButton?: boolean, children?: Children}} props
+ * For tests and scripts, data-checked says whether the node has answered about the current settings; isPlanned is false while a plan is due.
+ * @param {{order: Order, refusal: import('./order.js').Refusal | null, foot: Children, needsButton?: boolean, isPlanned?: boolean, children?: Children}} props
  */
-export function OrderForm({ order, refusal, foot, needsButton, children }) {
+export function OrderForm({ order, refusal, foot, needsButton, isPlanned = true, children }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [busy, refusals] = [useSignal(false), useSignal(0)];
   const request = order.draft.request.value;
@@ -58,7 +59,7 @@ export function OrderForm({ order, refusal, foot, needsButton, children }) {
     else refusals.value += 1;
     busy.value = false;
   };
-  return h('form', { id: 'convert-form', ref: form, noValidate: true, onSubmit: submit },
+  return h('form', { id: 'convert-form', ref: form, noValidate: true, onSubmit: submit, 'data-checked': isPlanned && order.draft.hasChoices.value },
     h(Head, { items: order.items.value }), children,
     h('div', { class: 'dialog-foot' },
       h(Unused, { form: { draft: order.draft, id: 'convert' } }),

@@ -15,7 +15,7 @@ import { loadPresets, presetFacts, presets } from './presets.js';
 
 /** @typedef {{output_format: string, preset?: string}} Output */
 
-const mostChecked = 200; // files
+const mostChecked = 128; // files
 
 /**
  * @param {object} props
@@ -33,7 +33,9 @@ export function Targets({ items, hasVideo, choose, children }) {
     ...suited(known.value.formats).map((one) => ({ text: one.name.toUpperCase(), title: formatText(one), output: { output_format: one.name } })),
     ...suited(presets.value).map((one) => ({ text: purposeText(one), title: presetFacts(one), output: { output_format: one.format, preset: one.name } })),
   ];
-  const checked = items.filter(({ id }) => id).slice(0, mostChecked);
+  const arrived = items.filter(({ id }) => id);
+  const count = arrived.length === items.length ? arrived.length : 2 ** Math.floor(Math.log2(arrived.length)); // do not ask again for each upload
+  const checked = arrived.slice(0, Math.min(count, mostChecked));
   const outcomes = useOutcomes(checked, all.map(({ output }) => output));
   const speaksForAll = checked.length === 0 || checked.length === items.length; // without files, only the mesh refuses
   const targets = all.map((target, at) => ({

@@ -43,7 +43,7 @@ export function FilmView({ order }) {
     crop: crop && h(CropField, { key: 'crop', form, option: crop, found: planned.crop }),
     burn_subtitles: burn && h(BurnField, { key: 'burn', form, option: burn, tracks }),
   };
-  return h(OrderForm, { order, refusal, needsButton: true, foot: h(Estimate, { order, samples }) },
+  return h(OrderForm, { order, refusal, needsButton: true, isPlanned: samples.isPlanned.value || Boolean(refusal), foot: h(Estimate, { order, samples }) },
     h('div', { class: 'convert-film' },
       h('div', { class: 'convert-stage' },
         h(Comparison, { pictures, waiting: t('compare.loading'), remark: samples.refusal.value ? t('compare.refused') : '', instead: labelOfVideo(tracks) }),
