@@ -31,8 +31,8 @@ function accepts(option, value) {
 export class Draft {
   /** The chosen options as text, the newest last. */
   #wishes = signal(/** @type {Values} */ ({}));
-  /** The options that were set last. */
-  #newest = signal(/** @type {string[]} */ ([]));
+  /** The options that were set last, and the number of changes. Even one that changes nothing needs a new check. */
+  #last = signal({ newest: /** @type {string[]} */ ([]), turn: 0 });
   /** The options that do not go with the others; see fitting.js. */
   #unfit = signal(/** @type {string[]} */ ([]));
   #fitted = signal(''); // the settings for which that is known
@@ -90,7 +90,12 @@ export class Draft {
 
   /** All that the user has chosen. */
   wanted() {
-    return { format: this.format.value, wishes: this.#wishes.value, newest: this.#newest.value };
+    return { format: this.format.value, wishes: this.#wishes.value, ...this.#last.value };
+  }
+
+  /** @param {string[]} newest */
+  #changed(newest) {
+    this.#last.value = { newest, turn: this.#last.peek().turn + 1 };
   }
 
   /** Records which options of some settings must wait. @param {ReturnType<Draft['wanted']>} wanted @param {string[]} unfit */
@@ -111,7 +116,8 @@ export class Draft {
   restore(format, options) {
     batch(() => {
       this.#parked = {};
-      [this.format.value, this.#wishes.value, this.#newest.value, this.#unfit.value] = [format, asText(options), [], []];
+      [this.format.value, this.#wishes.value, this.#unfit.value] = [format, asText(options), []];
+      this.#changed([]);
     });
   }
 
@@ -132,7 +138,10 @@ export class Draft {
 
   /** @param {string} format */
   chooseFormat(format) {
-    this.#refit(() => { [this.format.value, this.#newest.value] = [format, []]; });
+    this.#refit(() => {
+      this.format.value = format;
+      this.#changed([]);
+    });
   }
 
   /** Sets options, and clears those that conflict with them. '' clears one. @param {Values} changes */
@@ -144,7 +153,8 @@ export class Draft {
     const stays = (/** @type {string} */ name) => !cleared.includes(name);
     this.#parked = only(this.#parked, stays);
     const change = () => {
-      [this.#wishes.value, this.#newest.value] = [{ ...only(before, stays), ...given }, Object.keys(given)];
+      this.#wishes.value = { ...only(before, stays), ...given };
+      this.#changed(Object.keys(given));
       this.#unfit.value = this.#unfit.peek().filter(stays);
     };
     if (`${this.about.peek()?.kind}_codec` in changes) this.#refit(change);
