@@ -82,6 +82,8 @@ type Config struct {
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
 
+	Space jobs.Space // nil: there are no reports on saving space
+
 	Offline  func() bool                                // reports whether this node is cut off from the mesh for more than a moment; nil: never
 	MayWait  func() bool                                // reports whether uploads may wait on this node while it is offline; nil: never
 	Examine  func(context.Context, state.Arrival) error // returns why the content of such an upload would be refused; nil: that is found out later

@@ -63,6 +63,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		AsPreset:    cfg.AsPreset,
 		CheckRule:   cfg.CheckRule,
 		PreviewRule: cfg.PreviewRule,
+		Space:       cfg.Space,
 		Formats:     api.Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
 		Convert:     cfg.Library.Convert,
 	}
@@ -104,7 +105,8 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		a.playback.Routes(),
 		conversions.Routes(),
 		conversions.AutomationRoutes(),
-		(&checks.Server{Checker: cfg.Checker, Nodes: cfg.Mesh.Nodes}).Routes(),
+		conversions.SpaceRoutes(),
+		(&checks.Server{Checker: cfg.Checker, Nodes: cfg.Mesh.Nodes, Now: cfg.Now}).Routes(),
 		webhooks.New(env),
 		subsonic.New(env),
 		jellyfin.New(env, cfg.JellyfinDir),

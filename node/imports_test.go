@@ -25,7 +25,7 @@ var mayImport = map[string][]string{
 	"node/localfiles":       {"node/input/localfiles"},                             // an alias for other programs
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/cards", "node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
+	"node":                  {"node/cards", "node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/space", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
 	"node/cli":              {"node/doctor", "node", "node/awake", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/library/sidecar":  {"node/media"}, // for texts in old encodings
@@ -39,9 +39,10 @@ var mayImport = map[string][]string{
 	"node/ingest":           {"node/input", "node/probe", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline", "node/originals",
-		"node/convert/note", "node/convert/replace", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
-	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
-	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
+		"node/convert/note", "node/convert/plan", "node/convert/replace", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
+	"node/space":        {"cluster/state", "httpapi/api", "node/library", "node/rules", "node/convert/replace", "node/folders", "node/originals"}, // the last three for their reasons
+	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"},                                                                        // api for the form of events
+	"httpapi/webhooks":  withRoutes("node/webhooks"),                                                                                              // for which addresses are allowed
 	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":     {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
 	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media", "node/originals"},
@@ -74,7 +75,7 @@ var mayImport = map[string][]string{
 	"httpapi/sources":   withRoutes("httpapi/nodes"),
 	"httpapi/zones":     withRoutes("httpapi/nodes", "httpapi/items"),
 	"httpapi/events":    withRoutes("httpapi/items", "httpapi/jobs", "httpapi/nodes", "node/uploads"),
-	"httpapi/jobs":      withRoutes("node/convert/note"), // for which notes are flaws
+	"httpapi/jobs":      withRoutes("node/convert/note", "node/space"), // note for which notes are flaws
 	"httpapi/accounts":  withRoutes(),
 	"httpapi/nodes":     withRoutes("cluster/joincode"),
 	"httpapi/subsonic":  withRoutes("node/media"), // for which subtitles are text

@@ -500,6 +500,7 @@ func (n *Node) openAPI() error {
 		AsPreset:           n.planner.AsPreset,
 		CheckRule:          convert.CheckRule,
 		PreviewRule:        n.previewRule,
+		Space:              savedSpace{n},
 		KeepTempFile:       n.importer.Keep,
 
 		State:          n.queue,
@@ -587,6 +588,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
 	n.link.Handle("POST "+checkPath, n.checker)
 	n.link.Handle("GET "+folderCheckPath, folderChecks{n})
+	n.link.Handle("POST "+undoPath, http.HandlerFunc(savedSpace{n}.serveUndo))
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})

@@ -387,6 +387,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 		t.dropShares(m.ID)
 		t.dropPositions(m.ID)
 		t.dropLookupLink(m.ID)
+		t.dropFileCheck(m.ID)
 		t.forgetRuleFiles(m.ID)
 		t.dropRatings(m)
 		media.drop(t, m)

@@ -236,6 +236,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"CancelBatch":       decodeAs[CancelBatch],
 	"ChangeEncoder":     decodeAs[ChangeEncoder],
 	"ChooseCRF":         decodeAs[ChooseCRF],
+	"NoteFileCheck":     decodeAs[NoteFileCheck],
 	"NoteUnwritten":     decodeAs[NoteUnwritten],
 	"ReplaceServedFile": decodeAs[ReplaceServedFile],
 	"KeepOriginal":      decodeAs[KeepOriginal],

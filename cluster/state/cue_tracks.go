@@ -188,6 +188,7 @@ func (t *tx) forgetCueTracks(whole *Media) {
 		t.dropGrants(OneItem, string(id))
 		t.dropPositions(id)
 		t.dropLookupLink(id)
+		t.dropFileCheck(id)
 		t.dropRatingsOf(string(id))
 	}
 }

@@ -129,6 +129,16 @@ func (v *View) MayTake(r *ConversionRule, m *Media) bool {
 	return !m.Content.ByRule && (!r.Replace || replaceable)
 }
 
+// IsCopyOfResult reports whether an item has the content of a rule's result, or of a restored original. No rule replaces it.
+func (v *View) IsCopyOfResult(m *Media) bool {
+	for f := range ruleFiles.Each(v.records, "output", key(m.Content.Blob.Ref)) {
+		if f.Owner == m.Owner {
+			return true
+		}
+	}
+	return false
+}
+
 // startRuleJob records that a new job converts an item for its rule.
 func (t *tx) startRuleJob(j *Job, m *Media) error {
 	f, err := t.nextAttempt(j.Rule, m, j.CreatedAt)

@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -15,6 +14,9 @@ const VersionsFolder = "Versions"
 const (
 	// OriginalKept begins each reason why a file was not replaced.
 	OriginalKept = "The original was kept: "
+	// ObjectionChanged is one of those reasons, and ObjectionNameTaken begins another.
+	ObjectionChanged   = "it has changed or moved"
+	ObjectionNameTaken = "its folder already has a file named "
 	// MinReplacedKeep is how long a replaced original stays in the trash at least, whatever the settings say.
 	MinReplacedKeep = 7 * 24 * time.Hour
 
@@ -128,11 +130,11 @@ func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) st
 	case j.Verdict == nil:
 		return OriginalKept + "the result was not compared with it."
 	case j.Verdict.For != m.Version() || !v.MayTake(r, m) || !v.IsBelow(m, v.RuleFolder(r)):
-		return OriginalKept + "it has changed or moved."
+		return OriginalKept + ObjectionChanged + "."
 	case m.Unhashed():
 		return OriginalKept + "it has not been hashed yet."
 	case j.Verdict.Objection == "" && t.isNameTaken(m, ext):
-		return fmt.Sprintf("%sits folder already has a file named %s.", OriginalKept, withExtension(m.FileName(), ext))
+		return OriginalKept + ObjectionNameTaken + withExtension(m.FileName(), ext) + "."
 	}
 	return j.Verdict.Objection
 }

@@ -40,7 +40,12 @@ func (t *tx) setAllowsReplace(s *Source, allows bool) {
 		return
 	}
 	s.AllowsReplace = allows
-	for _, r := range slices.Collect(t.view().RulesOf(s.Owner)) {
+	t.reviseReplacingRules(s.Owner)
+}
+
+// reviseReplacingRules has a user's replacing rules look at their files again.
+func (t *tx) reviseReplacingRules(owner UserID) {
+	for _, r := range slices.Collect(t.view().RulesOf(owner)) {
 		if r.Replace {
 			t.reviseRule(*r)
 		}

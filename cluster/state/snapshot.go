@@ -70,6 +70,7 @@ var tables = [][]anyTable{
 	8:  {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
 	9:  {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
 	10: {&successions, &helpers, &hostKeys},
+	11: {&fileChecks},
 }
 
 func (tb *table[T]) tableName() string { return tb.Name }

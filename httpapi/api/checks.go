@@ -44,7 +44,8 @@ type DamagedPart struct {
 
 // CheckRequest is the body of POST /check.
 type CheckRequest struct {
-	InputFile string `json:"input_file"` // id of a file in your library, or of a temporary file
+	InputFile string `json:"input_file"`         // id of a file in your library, or of a temporary file
+	Remember  bool   `json:"remember,omitempty"` // keep the result for GET /space, and rules from replacing the file if it is damaged; only for your own files
 
 	// Of a file in an external folder: fail with 409 unless it has these times on its disk, to within a microsecond.
 	Modified time.Time `json:"modified_at,omitzero"`

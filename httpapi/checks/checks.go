@@ -1,9 +1,10 @@
-// Package checks has the routes with which malla check lets nodes decode files, to find damage. They change no state.
+// Package checks has the routes with which malla check lets nodes decode files, to find damage.
 package checks
 
 import (
 	"context"
 	"path"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -23,6 +24,7 @@ type Checker interface {
 type Server struct {
 	Checker Checker // nil: checks are refused
 	Nodes   func() []api.NodeStatus
+	Now     func() time.Time
 }
 
 const eventsType = "application/x-ndjson"
@@ -111,6 +113,11 @@ func (s *Server) check(c endpoint.Request) error {
 	if err != nil {
 		return err
 	}
+	if ask.Remember {
+		if err := checkMayRemember(c, &item); err != nil {
+			return err
+		}
+	}
 	if s.Checker == nil {
 		return state.Errorf(state.Conflict, "this node checks no files")
 	}
@@ -126,9 +133,31 @@ func (s *Server) check(c endpoint.Request) error {
 			stop()
 		}
 	}}
+	if ask.Remember {
+		events.Done = func(result api.CheckResult) error { return s.remember(c, &item, result) }
+	}
 	return events.Run(func(progress func(float64)) (api.CheckResult, error) {
 		return s.Checker.CheckFile(ctx, item, ask, progress)
 	})
+}
+
+func checkMayRemember(c endpoint.Request, item *state.Media) error {
+	if m := c.View().Item(item.ID); m == nil || m.Owner != c.UserID() {
+		return state.InvalidField("remember", "works only for your own files in the library: leave it out")
+	}
+	if c.View().Level() < state.PreserveLevel {
+		return state.Errorf(state.Conflict, "checks are remembered once all nodes are upgraded")
+	}
+	return nil
+}
+
+func (s *Server) remember(c endpoint.Request, item *state.Media, result api.CheckResult) error {
+	check := state.FileCheck{Media: item.ID, Blob: item.Content.Blob.Ref, Damaged: result.IsDamaged(), At: s.Now().UTC()}
+	if len(result.Damage) > 0 {
+		check.DamageAt = &result.Damage[0].From
+	}
+	_, err := c.Propose(state.NoteFileCheck{Owner: item.Owner, Check: check})
+	return err
 }
 
 // input returns a temporary file of the caller, or a file in their library.

@@ -14,7 +14,8 @@ import (
 type Stream struct {
 	W       http.ResponseWriter
 	Explain func(error) *api.Problem
-	Tick    func() // is called before each event of progress; may be nil
+	Tick    func()                      // is called before each event of progress; may be nil
+	Done    func(api.CheckResult) error // is called before the result is sent; may be nil
 
 	began bool
 }
@@ -46,6 +47,9 @@ func (s *Stream) Run(check func(progress func(share float64)) (api.CheckResult, 
 }
 
 func (s *Stream) end(result api.CheckResult, err error) error {
+	if err == nil && s.Done != nil {
+		err = s.Done(result)
+	}
 	switch {
 	case err == nil:
 		s.send(api.CheckEvent{Progress: 100, Result: &result})

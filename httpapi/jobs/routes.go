@@ -39,6 +39,7 @@ type Server struct {
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
+	Space       Space
 
 	progress progressCache
 	queue    queueCache

@@ -18,19 +18,19 @@ import (
 
 // Reasons why a file is not replaced, like those of package originals.
 var (
-	errOnDisc     = errors.New("it is part of a disc, which players would no longer recognise")
-	errBehindLink = errors.New("it is reached through a link to another folder")
-	errOtherGroup = errors.New("malla is not in its group, so others could not read the result")
-	errReadOnly   = errors.New("malla may not write to its folder")
+	ErrOnDisc     = errors.New("it is part of a disc, which players would no longer recognise")
+	ErrBehindLink = errors.New("it is reached through a link to another folder")
+	ErrOtherGroup = errors.New("malla is not in its group, so others could not read the result")
+	ErrReadOnly   = errors.New("malla may not write to its folder")
 	errMissing    = errors.New("it is missing from its folder")
 	errAway       = errors.New("the disk of its folder is disconnected")
-	errDiskFull   = errors.New("the disk of its folder is full")
+	ErrDiskFull   = errors.New("the disk of its folder is full")
 	errNotAllowed = errors.New("its folder does not allow replacing")
 )
 
 // lasting are the reasons that do not pass by themselves.
 var lasting = []error{
-	errOnDisc, errBehindLink, errOtherGroup, errReadOnly,
+	ErrOnDisc, ErrBehindLink, ErrOtherGroup, ErrReadOnly,
 	originals.ErrBeingWritten, originals.ErrHardLinks, originals.ErrNotRegular, originals.ErrNameTaken,
 }
 
@@ -66,7 +66,7 @@ func (f *Folders) Objection(id state.MediaID, format string) (string, error) {
 	switch {
 	case isOneOf(lasting, err):
 		return err.Error(), nil
-	case errors.Is(err, errDiskFull): // the result waits, and its rule says why
+	case errors.Is(err, ErrDiskFull): // the result waits, and its rule says why
 		return "", nil
 	}
 	return "", err
@@ -94,7 +94,7 @@ func (f *Folders) writableDir(s *state.Source, in string) (string, error) {
 	case err != nil:
 		return "", explained(err)
 	case real != dir || !inside(dir, top) || f.private(dir):
-		return "", errBehindLink
+		return "", ErrBehindLink
 	}
 	return dir, nil
 }
@@ -110,7 +110,7 @@ func (f *Folders) lookAt(s *state.Source, m *state.Media, format string) (origin
 	}
 	at := filepath.Join(dir, path.Base(m.In))
 	if originals.IsOnDisc(at) {
-		return originals.Source{}, errOnDisc
+		return originals.Source{}, ErrOnDisc
 	}
 
 	_ = originals.Recover(dir) // what it leaves of this file is still claimed
@@ -135,7 +135,7 @@ func checkPlace(file originals.Source, name string) error {
 	}
 	trial, err := file.Try()
 	if isPublic := file.Info.Mode()&0o004 != 0; err == nil && !isPublic && slices.Contains(trial.Lost, "group") {
-		return errOtherGroup
+		return ErrOtherGroup
 	}
 	return err
 }
@@ -146,9 +146,9 @@ func explained(err error) error {
 	_, ofLink := errors.AsType[*os.LinkError](err)
 	switch {
 	case files.IsDiskFull(err):
-		return errDiskFull
+		return ErrDiskFull
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
-		return errReadOnly
+		return ErrReadOnly
 	case errors.Is(err, fs.ErrNotExist):
 		return errMissing
 	case ofPath || ofLink:

@@ -142,7 +142,7 @@ func (p *replacer) replace(ctx context.Context, f *state.RuleFile, m *state.Medi
 		need += m.Size()
 	}
 	if free, known := originals.FreeSpace(file.Path); known && free < need {
-		return errDiskFull
+		return ErrDiskFull
 	}
 
 	defer os.Remove(hidden)

@@ -68,7 +68,16 @@ func (s Selection) Has(v *state.View, m *state.Media, now time.Time) (has bool, 
 	switch {
 	case r.Removed, m.Owner != r.Owner, m.Content.Kind != r.Preset.Kind, m.Guest, m.HasCueTracks(), v.MainVersion(m) != m:
 		return false, time.Time{}
-	case s.listed != nil && !s.listed[m.ID], s.listed == nil && !v.IsBelow(m, v.RuleFolder(r)), !meets(m, &r.If):
+	case s.listed != nil && !s.listed[m.ID], s.listed == nil && !v.IsBelow(m, v.RuleFolder(r)):
+		return false, time.Time{}
+	}
+	return s.Meets(m, now)
+}
+
+// Meets is like [Selection.Has], but looks only at the conditions of the rule.
+func (s Selection) Meets(m *state.Media, now time.Time) (has bool, from time.Time) {
+	r := &s.Rule
+	if !meets(m, &r.If) {
 		return false, time.Time{}
 	}
 	born := m.CreatedAt

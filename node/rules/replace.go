@@ -11,6 +11,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert"
 	"malla/node/convert/note"
+	"malla/node/convert/plan"
 	"malla/node/convert/replace"
 	"malla/node/convert/spec"
 	"malla/node/convert/visual"
@@ -28,22 +29,32 @@ func kept(format string, args ...any) string {
 	return state.OriginalKept + strings.TrimSuffix(fmt.Sprintf(format, args...), ".") + "."
 }
 
-// replacingOptions returns the options with which a preset keeps all of a file, or else why it cannot.
-func replacingOptions(preset state.Preset, m *state.Media) (_ json.RawMessage, objection string, _ error) {
-	request, err := spec.NewRequest(preset.Format, preset.Options)
-	if err != nil {
-		return nil, "", convert.UserError(err)
-	}
-	request = request.WithoutOptions("preserve") // the plan's options do its work, and older convert-only nodes know them
-	p, err := replace.Plan(request, probe.InfoOf(m.Content))
-	if why, ok := errors.AsType[replace.Objection](err); ok {
-		return nil, kept("%s", why), nil
-	}
-	if err != nil {
-		return nil, "", convert.UserError(err)
+// Replacing returns the conversion with which a preset keeps all of a file, or else why it cannot.
+func Replacing(preset state.Preset, m *state.Media) (_ state.Conversion, objection string, _ error) {
+	preset.Format = ReplacingFormat(preset, m)
+	p, objection, err := ReplacingPlan(preset, m.Content)
+	if objection != "" || err != nil {
+		return state.Conversion{}, objection, err
 	}
 	options, err := json.Marshal(p.Options)
-	return options, "", err
+	return state.Conversion{Format: preset.Format, Options: options}, "", err
+}
+
+// ReplacingPlan is like [Replacing], but returns the plan, in the format of the preset.
+func ReplacingPlan(preset state.Preset, content state.Content) (_ plan.Plan, objection string, _ error) {
+	request, err := spec.NewRequest(preset.Format, preset.Options)
+	if err != nil {
+		return plan.Plan{}, "", convert.UserError(err)
+	}
+	request = request.WithoutOptions("preserve") // the plan's options do its work, and older convert-only nodes know them
+	p, err := replace.Plan(request, probe.InfoOf(content))
+	if why, ok := errors.AsType[replace.Objection](err); ok {
+		return p, kept("%s", why), nil
+	}
+	if err != nil {
+		return p, "", convert.UserError(err)
+	}
+	return p, "", nil
 }
 
 // Judge implements [worker.Judge].

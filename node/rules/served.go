@@ -15,9 +15,9 @@ import (
 // maxWaitingResults is how many results may wait for one folder before rules start no more jobs for it.
 const maxWaitingResults = 4
 
-// servedFormat returns the format of the result for a served file. Other programs know it by its name, so that stays if it can.
-func servedFormat(preset state.Preset, m *state.Media) string {
-	if m.Content.Kind != "video" {
+// ReplacingFormat returns the format of the result for an item. Other programs know a served file by its name, so that stays if it can.
+func ReplacingFormat(preset state.Preset, m *state.Media) string {
+	if m.Source == "" || m.Content.Kind != "video" {
 		return preset.Format
 	}
 	_, format := originals.FilmName(m.In)

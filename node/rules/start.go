@@ -202,7 +202,9 @@ func isOpen(v *state.View, s library.Selection, m *state.Media, now time.Time) (
 	if open, from = s.Has(v, m, now); !open {
 		return false, from
 	}
-	if _, final := v.Final(m); final && s.Rule.Replace {
+	_, final := v.Final(m)
+	check, _ := v.FileCheck(m)
+	if s.Rule.Replace && (final || check.Damaged) {
 		return false, time.Time{}
 	}
 	f, known := v.RuleFile(m.ID, s.Rule.Target)
@@ -266,19 +268,17 @@ func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.
 // queue adds the job, unless its plan shows that it could not replace the file.
 func (cfg Config) queue(ctx context.Context, r *state.ConversionRule, m state.Media) (objection string, err error) {
 	preset := cfg.State.View().UpgradedPreset(r) // during an upgrade, the planner comes as close to it as it can
-	options := preset.Options
-	inFolder := r.Replace && m.Source != ""
-	if inFolder {
-		preset.Format = servedFormat(preset, &m)
-	}
+	ask := state.Conversion{Format: preset.Format, Options: preset.Options}
 	if r.Replace {
-		options, objection, err = replacingOptions(preset, &m)
+		ask, objection, err = Replacing(preset, &m)
 	}
+	inFolder := r.Replace && m.Source != ""
 	if inFolder && objection == "" && err == nil {
-		objection, err = cfg.objectionOfFolder(ctx, &m, preset.Format)
+		objection, err = cfg.objectionOfFolder(ctx, &m, ask.Format)
 	}
 	if objection == "" && err == nil {
-		_, _, err = cfg.Convert(ctx, m, state.Conversion{Format: preset.Format, Options: options, Rule: r.ID})
+		ask.Rule = r.ID
+		_, _, err = cfg.Convert(ctx, m, ask)
 	}
 	return objection, err
 }
