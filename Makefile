@@ -136,7 +136,7 @@ bench: ## benchmark every hot path, then compare malla with ffmpeg, dd and nginx
 	@.ci/install go ffmpeg
 	@$(MAKE) --no-print-directory build
 	@$(GO) build -buildvcs=false -o bin/bench ./node/tools/bench
-	@case '$(ARGS)' in *proposals*) .ci/install etcd ;; *folders*) .ci/install rsync ;; *page*) .ci/install chromium ;; esac
+	@case '$(ARGS)' in *proposals*) .ci/install etcd ;; *folders*) .ci/install rsync ;; *page* | *space*) .ci/install chromium ;; esac
 	@.ci/install proxy
 	@if [ -z '$(ARGS)' ]; then $(GO) test -run '^$$' -bench . -benchmem -timeout 20m ./...; fi
 	@exec bin/bench $(ARGS)

@@ -192,6 +192,8 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 		r.Upgrade()
 		replace(":id", r.Put("ana", "Sea S01E01.mp4", "film").SeriesID)
 		q.Body = api.SeriesChange{AgeRating: new("12")}
+	case strings.HasPrefix(rt.Path, "/space/"):
+		replace(":id", r.AddReplaced("ana"))
 	case strings.HasPrefix(rt.Path, "/check"):
 		r.Put("ana", "film.mkv", "film")
 		q.Body = map[string]any{"/check": api.CheckRequest{InputFile: "film.mkv"}, "/check/inputs": api.InputSearch{Sizes: []int64{4}}}[rt.Path]

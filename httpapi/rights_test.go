@@ -119,6 +119,7 @@ func TestRights(t *testing.T) {
 		"GET /presets":        users, "POST /presets": users, "DELETE /presets/:name": owned, "GET /rules": users,
 		"POST /rules": users, "POST /rule-previews": users,
 		"GET /rules/:id": owned, "PATCH /rules/:id": owned, "DELETE /rules/:id": owned, "POST /rules/:id/retry": owned,
+		"GET /space": users, "POST /space/:id/undo": owned,
 		"GET /webhooks": users, "POST /webhooks": users,
 		"DELETE /webhooks/:id": owned, "POST /webhooks/:id/test": owned, "GET /webhooks/:id/deliveries": owned,
 		"POST /webhooks/:id/deliveries/:n/repeat": owned,
@@ -155,6 +156,7 @@ func TestRights(t *testing.T) {
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path",
 		"DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
 		"POST /presets", "DELETE /presets/:name", "POST /rules", "POST /rule-previews", "PATCH /rules/:id", "DELETE /rules/:id", "POST /rules/:id/retry",
+		"POST /space/:id/undo",
 		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
 		"POST /convert/preview", "POST /convert/estimate", "POST /check", "POST /check/inputs",
 		"POST /convert/check", "POST /convert/plan", "POST /convert/outcomes", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
@@ -237,7 +239,7 @@ var allProtocols = map[string]string{
 	"grants": "", "trash": "", "formats": "", "jobs": "", "batches": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "",
 	"health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
-	"recipients": "", "directories": "",
+	"recipients": "", "directories": "", "space": "",
 }
 
 // TestRightsOnEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as

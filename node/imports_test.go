@@ -86,7 +86,7 @@ var mayImport = map[string][]string{
 	"httpapi/auth":      {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":   {},
 	"httpapi/s3/s3test": {"httpapi/api"},
-	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "httpapi/s3/s3test", "blobs/upload", "cluster/joincode", "node/writeback"),
+	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "httpapi/s3/s3test", "blobs/upload", "cluster/joincode", "node/writeback", "node/space"),
 	"httpapi/transfer":  {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
 	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize

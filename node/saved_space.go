@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -13,7 +14,10 @@ import (
 	"malla/node/space"
 )
 
-const undoPath = "/folder-undo"
+const (
+	undoPath     = "/folder-undo"
+	undoScanWait = 15 * time.Second
+)
 
 // savedSpace implements [jobs.Space]. The original of a served file is on the disk of its node, so that node is asked.
 type savedSpace struct{ node *Node }
@@ -27,13 +31,32 @@ func (s savedSpace) Report(v *state.View, q space.Query) (api.SpaceReport, state
 	return space.Reporter{View: v, Alive: s.node.peers.alive, Now: s.node.cluster.Now()}.Report(q)
 }
 
-func (s savedSpace) UndoInFolder(ctx context.Context, m *state.Media) error {
-	source, _ := s.node.state.View().Source(m.Source)
-	if source.Node == s.node.id {
-		return s.undoHere(ctx, m.ID)
+func (s savedSpace) UndoInFolder(ctx context.Context, m *state.Media) (err error) {
+	if source, _ := s.node.state.View().Source(m.Source); source.Node == s.node.id {
+		err = s.undoHere(ctx, m.ID)
+	} else {
+		_, err = s.ask(ctx, source.Node, undoPath+"?"+url.Values{"media": {string(m.ID)}}.Encode())
 	}
-	_, err := s.ask(ctx, source.Node, undoPath+"?"+url.Values{"media": {string(m.ID)}}.Encode())
+	if err == nil {
+		s.awaitScan(ctx, m)
+	}
 	return err
+}
+
+// awaitScan waits a while for an item to get other content.
+func (s savedSpace) awaitScan(ctx context.Context, old *state.Media) {
+	ctx, cancel := context.WithTimeout(ctx, undoScanWait)
+	defer cancel()
+	for ctx.Err() == nil {
+		view := s.node.state.View()
+		if m := view.Item(old.ID); m == nil || m.Size() != old.Size() {
+			return
+		}
+		select {
+		case <-view.Changed():
+		case <-ctx.Done():
+		}
+	}
 }
 
 func (s savedSpace) undoHere(ctx context.Context, id state.MediaID) error {

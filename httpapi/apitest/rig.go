@@ -121,6 +121,7 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
 		},
 		Checker:      intactFiles{},
+		Space:        savedSpace{},
 		CheckRule:    func(*state.ConversionRule) error { return nil },
 		KeepTempFile: r.Library.Keep,
 		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -19,14 +18,11 @@ import (
 type Space interface {
 	// Report is like [space.Reporter.Report].
 	Report(*state.View, space.Query) (api.SpaceReport, state.RuleID, error)
-	// UndoInFolder has the node of a served file put its original back. It returns when that is on the disk.
+	// UndoInFolder has the node of a served file put its original back. The item has usually followed when it returns.
 	UndoInFolder(context.Context, *state.Media) error
 }
 
-const (
-	spacePreset = "save-space"
-	undoWait    = 15 * time.Second // for the scan that follows an undo
-)
+const spacePreset = "save-space"
 
 var spaceStates = []string{string(api.SpaceConverting), string(api.SpaceWaiting), string(api.SpaceReplaced), string(api.SpaceDamaged), string(api.SpaceStays)}
 
@@ -166,7 +162,9 @@ func (c call) undoReplacement() error {
 		return err
 	}
 	if m.Source != "" {
-		err = c.undoInFolder(&m)
+		back := c.ReleaseView()
+		err = c.Space.UndoInFolder(c.R().Context(), &m)
+		back()
 	} else if x := space.TrashedOriginal(c.View(), &m); x != nil {
 		_, err = c.Library().Restore(x.Media.ID)
 	} else {
@@ -175,17 +173,6 @@ func (c call) undoReplacement() error {
 	if err != nil {
 		return err
 	}
+	c.Agreed(c.View().Index())
 	return c.SendJSON(api.Done{OK: true})
-}
-
-func (c call) undoInFolder(m *state.Media) error {
-	defer c.ReleaseView()()
-	if err := c.Space.UndoInFolder(c.R().Context(), m); err != nil {
-		return err
-	}
-	c.Env.Await(c.R().Context(), undoWait, func(v *state.View) bool {
-		now := v.Item(m.ID)
-		return now == nil || now.Size() != m.Size()
-	})
-	return nil
 }

@@ -58,10 +58,10 @@ func TestReplacingKeepsAllOrSaysWhyNot(t *testing.T) {
 		if err := convert.CheckRule(&r); err != nil {
 			t.Errorf("%s: got %v, want the rule accepted", row.name, err)
 		}
-		options, kept, err := replacingOptions(r.Preset, &state.Media{Content: filmIn("matroska", row.video, audioIn("ac3"))})
+		ask, kept, err := Replacing(r.Preset, &state.Media{Content: filmIn("matroska", row.video, audioIn("ac3"))})
 		rightReason := (kept == "") == (row.kept == "") && strings.Contains(kept, row.kept)
-		if err != nil || !rightReason || !strings.Contains(string(options), row.options) {
-			t.Errorf("%s: got %s, %q, %v, want %s and the reason %q", row.name, options, kept, err, row.options, row.kept)
+		if err != nil || !rightReason || !strings.Contains(string(ask.Options), row.options) {
+			t.Errorf("%s: got %s, %q, %v, want %s and the reason %q", row.name, ask.Options, kept, err, row.options, row.kept)
 		}
 	}
 }

@@ -80,6 +80,9 @@ func pagePart(ctx context.Context, s settings, out *report) error {
 	if err := firstComparison(ctx, s, out); err != nil {
 		return err
 	}
+	if err := spacePart(ctx, s, out); err != nil {
+		return err
+	}
 	return largeLibraryPage(ctx, s, out)
 }
 

@@ -26,7 +26,7 @@ const inSettings = (part, icon) => ({ name: part, part, icon, text: 'settings.' 
 
 /** @type {Record<Group, Page[]>} */
 const all = {
-  convert: [{ name: 'conversions', icon: 'convert', text: 'jobs.title' }],
+  convert: [{ name: 'conversions', icon: 'convert', text: 'jobs.title' }, { name: 'space', icon: 'node', text: 'space.title' }],
   watch: [inLibrary('films', 'film'), inLibrary('series', 'series'), inLibrary('own', 'camera'), inLibrary('later', 'clock')],
   listen: [inLibrary('albums', 'album'), inLibrary('artists', 'user'), inLibrary('songs', 'music'), inLibrary('books', 'book')],
   yours: [inLibrary('playlists', 'list'), inLibrary('favourites', 'heart'), inLibrary('history', 'history'), inLibrary('folders', 'folder')],

@@ -6,7 +6,7 @@ import { batch, computed, signal } from '../vendor/preact/signals.js';
 /**
  * Every view has the URL /app/NAME.
  */
-export const views = /** @type {const} */ (['library', 'conversions', 'dashboard', 'settings', 'device', 'people']);
+export const views = /** @type {const} */ (['library', 'conversions', 'space', 'dashboard', 'settings', 'device', 'people']);
 /** @typedef {typeof views[number]} View */
 
 /** @type {Record<string, View>} */

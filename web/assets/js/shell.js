@@ -18,6 +18,7 @@ import './setup.js';
 import { signedIn, signedOut } from './session.js';
 import { Settings } from './settings/settings.js';
 import { Sections, SideBar, Tabs } from './ui/sidebar.js';
+import { SaveSpace } from './space/space.js';
 import { actions } from './player/videoplayer.js';
 import { onlyPlays, playing, user } from './state.js';
 import { SyncBanners } from './sync.js';
@@ -26,7 +27,7 @@ import { ChooseFiles, Uploads } from './uploads/uploads.js';
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
 const names = {
   library: 'library.title', conversions: 'jobs.title', dashboard: 'nav.machines', people: 'people.title', device: 'device.short',
-  settings: 'settings.title',
+  settings: 'settings.title', space: 'space.title',
 };
 
 /** @param {import('./router.js').View} name */
@@ -47,6 +48,7 @@ render(h(ChooseFiles, null), byId('add'));
 render(h(Uploads, null), byId('transfers'));
 render(h(Library, null), byId('shelves'));
 render(h(ConversionParts, null), byId('conversions'));
+render(h(SaveSpace, null), byId('space'));
 render(h(Dashboard, null), byId('dashboard'));
 render(h(People, null), byId('people'));
 render(h(Settings, null), byId('settings'));

@@ -11,6 +11,7 @@ import people from './en-people.js';
 import player from './en-player.js';
 import progress from './en-progress.js';
 import settings from './en-settings.js';
+import space from './en-space.js';
 import tasks from './en-tasks.js';
 import trash from './en-trash.js';
 import tray from './en-tray.js';
@@ -29,6 +30,7 @@ export default {
   ...player,
   ...progress,
   ...settings,
+  ...space,
   ...tasks,
   ...trash,
   ...tray,

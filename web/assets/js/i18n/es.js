@@ -12,6 +12,7 @@ import people from './es-people.js';
 import player from './es-player.js';
 import progress from './es-progress.js';
 import settings from './es-settings.js';
+import space from './es-space.js';
 import tasks from './es-tasks.js';
 import trash from './es-trash.js';
 import tray from './es-tray.js';
@@ -34,6 +35,7 @@ export default {
   ...player,
   ...progress,
   ...settings,
+  ...space,
   ...tasks,
   ...trash,
   ...tray,

@@ -6,7 +6,7 @@
 // #folder-files [data-file=NAME].
 
 import { h } from '../../vendor/preact/preact.js';
-import { addressOf, asked } from '../router.js';
+import { addressOf, asked, go } from '../router.js';
 import * as api from '../api.js';
 import { openConvert } from '../conversions/convert.js';
 import { bytes } from '../format.js';
@@ -84,6 +84,7 @@ function Row({ folder: { name, path, kind = '' } }) {
     pinOffer(pinTarget(path)),
     !onlyPlays.value && { action: 'convert', icon: 'convert', text: t('action.convert'), run: () => convert(path) },
     mayChange() && { action: 'rule', icon: 'convert', text: t('rules.forFolder'), run: () => openNewRule(path) },
+    mayChange() && { action: 'space', icon: 'node', text: t('space.title'), run: () => go(addressOf('space', { folder: path })) },
     mayChange() && { action: 'kind', icon: 'info', text: t('folder.kind'), run: () => chooseKind(path, kind) },
     mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove(path) },
   ];

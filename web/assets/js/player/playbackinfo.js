@@ -62,7 +62,7 @@ const formats = {
 };
 
 /** The common name of a codec or container. @param {string} format */
-function formatText(format) {
+export function formatText(format) {
   const name = format.replace(/^\w+\/(x-)?/, '');
   return formats[name] ?? name.toUpperCase();
 }

@@ -97,7 +97,7 @@ const change = (source, nodes, done) => openSheet({
   ],
 });
 
-/** Opens the dialog that adds a folder. @param {() => unknown} [done] */
+/** Opens the dialog that adds a folder. @param {(added: Source) => unknown} [done] */
 export async function addSource(done) {
   const { nodes: all } = await api.listNodes().catch(() => ({ nodes: [] })); // without a choice, the node that answers serves it
   /** @type {string[]} */
@@ -108,9 +108,9 @@ export async function addSource(done) {
     async run(typed) {
       const { node, path, refusal } = await listDirectory(String(typed.get('node') ?? ''), String(typed.get('dir')).trim());
       if (refusal || !path) throw new Error(refusal ? localised(refusal) : t('browse.places'));
-      await api.addSource({ dir: path, node, ...kept(typed) });
+      const added = await api.addSource({ dir: path, node, ...kept(typed) });
       await loadSources();
-      done?.();
+      done?.(added);
     },
     children: [
       h(FolderBrowser, { key: 'folder', nodes }),
