@@ -119,7 +119,7 @@ func TestRights(t *testing.T) {
 		"GET /presets":        users, "POST /presets": users, "DELETE /presets/:name": owned, "GET /rules": users,
 		"POST /rules": users, "POST /rule-previews": users,
 		"GET /rules/:id": owned, "PATCH /rules/:id": owned, "DELETE /rules/:id": owned, "POST /rules/:id/retry": owned,
-		"GET /space": users, "POST /space/:id/undo": owned,
+		"GET /space": users, "POST /space/:id/undo": owned, "GET /space/:id/comparison": owned,
 		"GET /webhooks": users, "POST /webhooks": users,
 		"DELETE /webhooks/:id": owned, "POST /webhooks/:id/test": owned, "GET /webhooks/:id/deliveries": owned,
 		"POST /webhooks/:id/deliveries/:n/repeat": owned,

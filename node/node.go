@@ -588,7 +588,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
 	n.link.Handle("POST "+checkPath, n.checker)
 	n.link.Handle("GET "+folderCheckPath, folderChecks{n})
-	n.link.Handle("POST "+undoPath, http.HandlerFunc(savedSpace{n}.serveUndo))
+	n.link.Handle("POST "+originalPath, savedSpace{n})
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})

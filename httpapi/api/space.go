@@ -148,3 +148,8 @@ func (c *Client) SpaceReport(ctx context.Context, query url.Values) (SpaceReport
 func (c *Client) UndoReplacement(ctx context.Context, id string) error {
 	return c.call(ctx, http.MethodPost, "/space/"+url.PathEscape(id)+"/undo", nil, nil)
 }
+
+// CompareWithOriginal returns a frame of a replaced video, and the same of its original.
+func (c *Client) CompareWithOriginal(ctx context.Context, id string) (Preview, error) {
+	return get[Preview](ctx, c, "/space/"+url.PathEscape(id)+"/comparison")
+}

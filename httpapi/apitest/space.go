@@ -24,6 +24,15 @@ func (savedSpace) Report(*state.View, space.Query) (api.SpaceReport, state.RuleI
 
 func (savedSpace) UndoInFolder(context.Context, *state.Media) error { return nil }
 
+func (savedSpace) Compare(context.Context, state.Media, state.Media, api.PreviewQuery) (api.Preview, error) {
+	picture := api.Picture{Type: "image/png", Width: 1920, Height: 1080, Data: []byte("\x89PNG")}
+	return api.Preview{At: 90, Seconds: 7200, Original: picture, Result: picture}, nil
+}
+
+func (s savedSpace) CompareInFolder(ctx context.Context, m *state.Media, q api.PreviewQuery) (api.Preview, error) {
+	return s.Compare(ctx, *m, *m, q)
+}
+
 // AddReplaced gives a user a served video that a smaller one has replaced, and returns its ID.
 func (r *Rig) AddReplaced(as string) string {
 	r.T.Helper()

@@ -16,13 +16,14 @@ import (
 
 // Space reports on the videos that rules replace, and reaches their originals.
 type Space interface {
-	// Report is like [space.Reporter.Report].
+	// Report is like [space.Reporter.Report], and chooses the preset.
 	Report(*state.View, space.Query) (api.SpaceReport, state.RuleID, error)
 	// UndoInFolder has the node of a served file put its original back. The item has usually followed when it returns.
 	UndoInFolder(context.Context, *state.Media) error
+	// Compare shows a frame of an upload and of its original. CompareInFolder has the node of a served file do that.
+	Compare(ctx context.Context, original, result state.Media, q api.PreviewQuery) (api.Preview, error)
+	CompareInFolder(context.Context, *state.Media, api.PreviewQuery) (api.Preview, error)
 }
-
-const spacePreset = "save-space"
 
 var spaceStates = []string{string(api.SpaceConverting), string(api.SpaceWaiting), string(api.SpaceReplaced), string(api.SpaceDamaged), string(api.SpaceStays)}
 
@@ -47,6 +48,20 @@ func (s *Server) SpaceRoutes() endpoint.Group {
 					endpoint.CursorParam,
 				},
 				Gives: api.SpaceReport{},
+			},
+		},
+		{
+			Method: "GET",
+			Path:   "/space/:id/comparison",
+			Right:  auth.User,
+			Scope:  auth.Read,
+			Handle: s.handle(call.compareWithOriginal),
+			Doc: doc{
+				ID:    "compareWithOriginal",
+				Text:  "Compare a frame of a replaced video with its original",
+				More:  "Fails with 409 if the original is no longer kept.",
+				With:  with{openapi.Query("at", "Seconds from the start", 0.0), motionParam},
+				Gives: api.Preview{},
 			},
 		},
 		{
@@ -103,8 +118,7 @@ func (c call) readSpaceQuery() (space.Query, error) {
 		return q, state.Errorf(state.NotFound, "no such folder")
 	}
 	q.Folder = folder.ID
-	q.Preset, err = c.resolved("preset", api.Output{Preset: spacePreset})
-	return q, err
+	return q, nil
 }
 
 // addProgress adds what their jobs know to the files that are being converted.
@@ -154,6 +168,26 @@ func (c call) replacedVideo() (state.Media, error) {
 		return m, errNoOriginal
 	}
 	return m, nil
+}
+
+func (c call) compareWithOriginal() error {
+	m, err := c.replacedVideo()
+	q, badQuery := c.previewQuery()
+	if err := cmp.Or(err, badQuery); err != nil {
+		return err
+	}
+	var shown api.Preview
+	if m.Source != "" {
+		shown, err = c.Space.CompareInFolder(c.R().Context(), &m, q)
+	} else if x := space.TrashedOriginal(c.View(), &m); x != nil {
+		shown, err = c.Space.Compare(c.R().Context(), x.Media, m, q)
+	} else {
+		err = errNoOriginal
+	}
+	if err != nil {
+		return err
+	}
+	return c.SendJSON(shown)
 }
 
 func (c call) undoReplacement() error {

@@ -48,29 +48,25 @@ func parseCursor(text string) (*position, error) {
 	return &p, nil
 }
 
-// pageOf returns the videos that a query selects, in order, and the cursor for more.
+// pageOf returns the first videos that a query selects, in order, and the cursor for more.
 func pageOf(all []*video, q Query, after *position) (page []*video, next string) {
-	type entry struct {
-		position
-		video *video
-	}
-	selected := make([]entry, 0, len(all))
 	for _, one := range all {
+		p := one.position()
 		inState := q.State == "" || one.state == q.State
 		wanted := inState && (one.unchecked || !q.Unchecked)
-		if p := one.position(); wanted && (after == nil || p.compare(*after) > 0) {
-			selected = append(selected, entry{p, one})
+		wasListed := after != nil && p.compare(*after) <= 0
+		isTooLate := len(page) > q.Limit && p.compare(page[q.Limit].position()) > 0
+		if !wanted || wasListed || isTooLate {
+			continue
 		}
+		i, _ := slices.BinarySearchFunc(page, p, func(other *video, p position) int { return other.position().compare(p) })
+		page = slices.Insert(page, i, one)
+		page = page[:min(len(page), q.Limit+1)] // one more shows that there is a next page
 	}
-	slices.SortFunc(selected, func(a, b entry) int { return a.compare(b.position) })
 
-	if len(selected) > q.Limit {
-		selected = selected[:q.Limit]
-		last := selected[q.Limit-1]
-		next = fmt.Sprintf(cursorForm, last.saving, last.size, last.id)
+	if len(page) <= q.Limit {
+		return page, ""
 	}
-	for _, e := range selected {
-		page = append(page, e.video)
-	}
-	return page, next
+	last := page[q.Limit-1].position()
+	return page[:q.Limit], fmt.Sprintf(cursorForm, last.saving, last.size, last.id)
 }

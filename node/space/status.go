@@ -31,6 +31,7 @@ type facts struct {
 	rule      *rule  // that takes it; may be nil
 	isDue     bool   // it is old enough for that rule
 	isCovered bool   // a rule is for its folder
+	isMissing bool
 }
 
 func (s *survey) statusOf(m *state.Media, f facts) status {
@@ -50,6 +51,8 @@ func (s *survey) statusOf(m *state.Media, f facts) status {
 		return statusOfObjection(attempt.Reason)
 	case attempt.Failures >= state.MaxRuleFailures:
 		return status{state: api.SpaceStays, reason: api.SpaceFailed, details: attempt.Reason}
+	case f.isMissing:
+		return stays(api.SpaceMissing)
 	}
 
 	if why := s.whyNoRuleTakes(m); why != "" {
@@ -97,8 +100,6 @@ func inProgress(f *state.RuleFile) status {
 // whyNoRuleTakes returns why an item cannot be replaced, whatever its content is, or "".
 func (s *survey) whyNoRuleTakes(m *state.Media) api.SpaceReason {
 	switch {
-	case !s.isPresent(m):
-		return api.SpaceMissing
 	case m.Guest:
 		return api.SpaceNotAccepted
 	case s.View.MainVersion(m) != m:
@@ -113,9 +114,9 @@ func (s *survey) whyNoRuleTakes(m *state.Media) api.SpaceReason {
 
 // whyWaiting returns "" for an item that only waits for its turn.
 func (s *survey) whyWaiting(m *state.Media, f facts, attempt *state.RuleFile) api.SpaceReason {
-	source, served := s.View.Source(m.Source)
+	folder := s.served[m.Source]
 	switch {
-	case served && !source.AllowsReplace:
+	case folder.isReadOnly:
 		return api.SpaceNotAllowed
 	case f.rule == nil:
 		return api.SpaceNoRule
@@ -125,7 +126,7 @@ func (s *survey) whyWaiting(m *state.Media, f facts, attempt *state.RuleFile) ap
 		return api.SpaceNotUpgraded
 	case !f.isDue:
 		return api.SpaceTooNew
-	case !s.isOnline(m):
+	case folder.isOffline:
 		return api.SpaceOffline
 	case m.Unhashed():
 		return api.SpaceNotHashed
@@ -135,13 +136,4 @@ func (s *survey) whyWaiting(m *state.Media, f facts, attempt *state.RuleFile) ap
 		return api.SpaceRetry
 	}
 	return ""
-}
-
-func (s *survey) isPresent(m *state.Media) bool {
-	return m.MissingAt == 0 && s.View.LostSince(m).IsZero()
-}
-
-func (s *survey) isOnline(m *state.Media) bool {
-	source, served := s.View.Source(m.Source)
-	return !served || (source.AwayAt.IsZero() && s.Alive(source.Node))
 }

@@ -16,11 +16,14 @@ type survey struct {
 	query   Query
 	rules   map[state.FolderID][]*rule // the owner's that replace videos; the paused ones are last
 	targets map[string]bool            // of those rules
+	served  map[state.SourceID]servedFolder
 	guesses guesser
 	trashed func() map[state.MediaID]*state.Trashed // replaced item -> its original
 
 	videos []*video
 }
+
+type servedFolder struct{ isReadOnly, isOffline bool }
 
 type rule struct {
 	library.Selection
@@ -41,6 +44,11 @@ type video struct {
 func newSurvey(r Reporter, q Query) *survey {
 	s := &survey{Reporter: r, query: q, rules: map[state.FolderID][]*rule{}, targets: map[string]bool{}, guesses: newGuesser()}
 	s.trashed = sync.OnceValue(func() map[state.MediaID]*state.Trashed { return trashedOriginals(r.View, q.Owner) })
+	s.served = map[state.SourceID]servedFolder{}
+	for source := range r.View.Sources() {
+		s.served[source.ID] = servedFolder{isReadOnly: !source.AllowsReplace, isOffline: !source.AwayAt.IsZero() || !r.Alive(source.Node)}
+	}
+
 	for _, paused := range []bool{false, true} {
 		for stored := range r.View.RulesOf(q.Owner) {
 			replacesVideos := stored.Replace && stored.Preset.Kind == "video" && !stored.Removed
@@ -90,9 +98,10 @@ func (s *survey) examine(m *state.Media, covering []*rule) *video {
 	}
 	guess := s.guesses.of(m, film, one.preset)
 	check, checked := s.View.FileCheck(m)
-	one.unchecked = !checked && s.isPresent(m) && s.isOnline(m)
+	isMissing := m.MissingAt != 0 || !s.View.LostSince(m).IsZero()
+	one.unchecked = !checked && !isMissing && !s.served[m.Source].isOffline
 
-	one.status = s.statusOf(m, facts{check: check, objection: guess.objection, rule: taker, isDue: isDue, isCovered: len(covering) > 0})
+	one.status = s.statusOf(m, facts{check: check, objection: guess.objection, rule: taker, isDue: isDue, isCovered: len(covering) > 0, isMissing: isMissing})
 	if one.state == api.SpaceConverting || one.state == api.SpaceWaiting {
 		one.expected = cmp.Or(one.result, guess.bytes)
 	}
