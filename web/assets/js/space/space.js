@@ -38,10 +38,10 @@ const chooseFolder = (folder) => openSheet({
 export function SaveSpace() {
   if (view.value !== 'space' || !user.value) return null;
   const folder = asked('folder') || '/';
-  if (onlyPlays.value) return h(Empty, { icon: 'node', title: t('space.title'), hint: t('space.onlyPlays') });
+  if (onlyPlays.value) return [h('h1', { key: 'title', class: 'page-title' }, t('space.title')), h('p', { key: 'why' }, t('space.onlyPlays'))];
   return [
     h('div', { key: 'head', class: 'page-head' },
-      h('h2', null, t('space.title')),
+      h('h1', { class: 'page-title' }, t('space.title')),
       h(Button, { id: 'space-choose', icon: 'folder', class: 'compact', run: () => chooseFolder(folder) }, t('space.choose')),
       user.value.role === 'admin' && h(Button, { id: 'space-add', icon: 'plus', class: 'compact', run: () => addSource(({ as = '' }) => show(as)) }, t('sources.add'))),
     h(FolderReport, { key: `folder ${folder}`, folder }),

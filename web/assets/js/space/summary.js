@@ -30,7 +30,7 @@ export function Summary({ report, changed }) {
   return h('section', { class: 'card space-summary', id: 'space-summary', 'data-status': rule?.status ?? 'none', 'aria-labelledby': 'space-folder' },
     h('div', { class: 'space-top' },
       h('div', { class: 'space-figures' },
-        h('h3', { id: 'space-folder' }, h('bdi', null, folderName(report.folder)), h('span', { class: 'muted' }, ` · ${tn('space.videos', report.videos)}`)),
+        h('h2', { id: 'space-folder' }, h('bdi', null, folderName(report.folder)), h('span', { class: 'muted' }, ` · ${tn('space.videos', report.videos)}`)),
         h('p', { id: 'space-total' }, total),
         saved > 0 && h('p', { id: 'space-saved' }, h('strong', null, t('space.saved', { size: bytes(saved) })),
           kept > 0 && h('span', { class: 'muted' }, ` ${t('space.kept', { size: bytes(kept) })}`))),
