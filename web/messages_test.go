@@ -20,17 +20,17 @@ func anyOf(expressions ...string) *regexp.Regexp {
 var (
 	// shownFiles say what the page shows about conversions, rules, presets, uploads, nodes and folders.
 	shownFiles = anyOf(
-		`^node/(convert|ffmpeg|rules|probe|ingest|uploads|folders|filecheck|filefilter|originals|webhooks|cards|offline)/`,
-		`^node/(checks|drain|folder_\w+|free_space|offline_mode|remove_node|shrink|waiting_reason|library/(folders|jobs|pins|rule_\w+)|media/index\w*)\.go`,
+		`^node/(convert|ffmpeg|rules|probe|ingest|uploads|folders|filecheck|filefilter|originals|webhooks|cards|offline|space)/`,
+		`^node/(checks|drain|folder_\w+|free_space|offline_mode|remove_node|saved_space|shrink|waiting_reason|library/(folders|jobs|pins|rule_\w+)|media/index\w*)\.go`,
 		`^httpapi/(jobs|uploads|nodes|sources|checks|webhooks|zones|problem)/`,
 		`^cluster/schedule/`,
 		`^cluster/state/(attempts|conver\w+|deliveries|early_input|encoder_\w+|folder\w*|helpers|jobs?\w*|join_codes|level|node_pause|output_\w+)\.go`,
-		`^cluster/state/(pins|presets|redo_parts|rule_\w+|served_\w+|sources|stages|tasks|temp_files|trash_hold|uploads|webhooks)\.go`,
+		`^cluster/state/(file_checks|pins|presets|redo_parts|rule_\w+|served_\w+|sources|stages|tasks|temp_files|trash_hold|uploads|webhooks)\.go`,
 	)
 	// Notes and reasons have codes. The log of a job stays in English, like FFmpeg's lines in it and the API reference.
 	otherFiles = anyOf(`^node/convert/note/`, `^node/convert/plan/reasons\.go`, `^httpapi/jobs/log\.go`, `/routes\w*\.go`)
 	// shownErrors are the files whose plain errors reach users. Others reach only the log.
-	shownErrors = anyOf(`^node/convert/(spec|replace|survey)/`, `^node/originals/originals\.go`, `^node/folders/replaceable\.go`)
+	shownErrors = anyOf(`^node/convert/(spec|replace|survey)/`, `^node/originals/(originals|undo)\.go`, `^node/folders/(replaceable|undo)\.go`)
 
 	// notShown are the surroundings of texts for logs, for the API reference and for matching, and of those that have a key in the dictionary.
 	notShown = anyOf(
@@ -192,6 +192,7 @@ func TestCodesOfTheNodesHaveTexts(t *testing.T) {
 		{"tracks.action.", tree.codes("node/convert/plan", "Action", ""), "encode"},
 		{"graphics.step.", tree.codes("httpapi/api", "CardStep", ""), ""},
 		{"graphics.cure.", tree.codes("httpapi/api", "CureCode", ""), ""},
+		{"space.reason.", tree.codes("httpapi/api", "SpaceReason", ""), ""},
 		{"problem.", problems, ""},
 	} {
 		if len(row.codes) == 0 {

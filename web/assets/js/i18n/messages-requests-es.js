@@ -114,4 +114,6 @@ export default {
   'The file is too large': 'El archivo es demasiado grande',
   'The result is unknown': 'Se desconoce el resultado',
   'only administrators get this event': 'solo los administradores reciben este evento',
+  'checks are remembered once all nodes are upgraded': 'las comprobaciones se guardarán cuando todos los nodos estén actualizados',
+  'works only for your own files in the library: leave it out': 'solo vale para tus propios archivos de la biblioteca: omítelo',
 };

@@ -168,4 +168,12 @@ export default {
   'pixel aspect ratio': 'relación de aspecto de píxel',
   'pixel format': 'formato de píxel',
   'transfer curve': 'curva de transferencia',
+  'The original was kept: its folder already has a file named %s.': 'Se conservó el original: su carpeta ya tiene un archivo llamado {1}.',
+  'it has changed or moved': 'ha cambiado o se ha movido',
+  'its folder already has a file named %s': 'su carpeta ya tiene un archivo llamado {1}',
+  'must be converting, waiting, replaced, damaged or stays': 'debe ser converting, waiting, replaced, damaged o stays',
+  'this file has no original that is still kept': 'ya no se conserva el original de este archivo',
+  'this file cannot be compared, because %s': 'este archivo no se puede comparar, porque {+1}',
+  'this file cannot be restored, because %s': 'este archivo no se puede restaurar, porque {+1}',
+  'its original is no longer kept': 'ya no se conserva su original',
 };
