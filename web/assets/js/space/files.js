@@ -9,7 +9,7 @@ import { checkFile, checking } from './checks.js';
 import { openCompare } from '../conversions/view/compare.js';
 import { Button } from '../ui/components.js';
 import { openSheet } from '../ui/dialog.js';
-import { bytes, date } from '../format.js';
+import { bytes } from '../format.js';
 import { toast } from '../ui/frame.js';
 import { currentLanguage, t } from '../i18n.js';
 import { MoreButton } from '../ui/menu.js';
@@ -43,7 +43,7 @@ function Row({ file, changed }) {
     h('td', { class: 'space-afterwards' }, afterwardsText(file), original && h('span', { class: 'muted' }, ` ${codecText(file.codec)}`)),
     h('td', { class: 'space-state' }, stateText(file),
       state === 'converting' && !file.reason && h('progress', { max: 100, value: file.progress ?? 0, 'aria-label': name }),
-      checkedAt && state !== 'damaged' && h('p', { class: 'small muted' }, t('space.checked', { date: date(checkedAt) })),
+      checkedAt && state !== 'damaged' && h('p', { class: 'small muted' }, t('space.checked')),
       file.reason_text && h(Details, { text: file.reason_text })),
     h('td', { class: 'space-buttons' }, h('div', null, h(Buttons, { file, changed }), !checking.value && h(MoreButton, { name, entries }))));
 }

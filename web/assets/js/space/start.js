@@ -1,14 +1,13 @@
 // @ts-check
 // The dialogs that start replacing: one adds the rule, the other lets it write to an external folder.
 //
-// For tests and scripts: #space-confirm with input[name=allow] and [data-action=more].
+// For tests and scripts: #space-confirm with input[name=allow].
 
 import { h } from '../../vendor/preact/preact.js';
 import * as api from '../api.js';
-import { Button, Checkbox } from '../ui/components.js';
+import { Checkbox } from '../ui/components.js';
 import { openSheet } from '../ui/dialog.js';
 import { t, tn } from '../i18n.js';
-import { openNewRule } from '../conversions/ruleform.js';
 import { user } from '../state.js';
 
 /** @param {string} path */
@@ -37,8 +36,7 @@ export function openStart({ folder, counts, read_only: readOnly = [] }, changed)
       h('ul', { class: 'space-terms' }, ['proof', 'originals', 'disk', 'names'].map((term) => h('li', { key: term }, t('space.start.term.' + term)))),
       offered.length > 0 && h('div', null,
         offered.map(({ id, dir }) => h(Checkbox, { key: id, name: 'allow', value: id, required: isNeeded }, t('space.allow', { dir }))),
-        allowHint()),
-      h(Button, { class: 'compact', action: 'more', run: () => openNewRule(folder) }, t('space.start.more'))),
+        allowHint())),
   });
 }
 

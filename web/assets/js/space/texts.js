@@ -1,7 +1,7 @@
 // @ts-check
 // What the list says about a file.
 
-import { bytes, clock, date, minutes } from '../format.js';
+import { bytes, clock, fullDate, minutes } from '../format.js';
 import { has, t, tn } from '../i18n.js';
 import { formatText } from '../player/playbackinfo.js';
 
@@ -23,7 +23,7 @@ export function stateText(file) {
   if (has('space.reason.' + reason)) return t('space.reason.' + reason);
   switch (state) {
     case 'converting': return [tn('space.converting', machines), left !== undefined && t('jobs.left', { span: minutes(left) })].filter(Boolean).join(', ');
-    case 'replaced': return until ? t('space.replaced.until', { date: date(until) }) : t('space.replaced');
+    case 'replaced': return until ? t('space.replaced.until', { date: fullDate(until) }) : t('space.replaced');
     case 'damaged': return damage === undefined ? t('space.damaged') : t('space.damaged.at', { time: clock(damage) });
     default: return t('space.state.' + state);
   }
