@@ -39,10 +39,12 @@ var mayImport = map[string][]string{
 	"node/ingest":           {"node/input", "node/probe", "blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline", "node/originals",
-		"node/convert/note", "node/convert/plan", "node/convert/replace", "node/convert/proof", "node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
-	"node/space":        {"cluster/state", "httpapi/api", "node/library", "node/rules", "node/convert/replace", "node/folders", "node/originals"}, // the last three for their reasons
-	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"},                                                                        // api for the form of events
-	"httpapi/webhooks":  withRoutes("node/webhooks"),                                                                                              // for which addresses are allowed
+		"node/convert/note", "node/convert/plan", "node/convert/replace", "node/convert/proof",
+		"node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
+	"node/space": {"cluster/state", "httpapi/api", "node/library", "node/rules",
+		"node/convert/replace", "node/folders", "node/originals"}, // for their reasons
+	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
+	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed
 	"node/uploads":      {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":     {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
 	"node/folders":      {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media", "node/originals"},
@@ -86,11 +88,12 @@ var mayImport = map[string][]string{
 	"httpapi/auth":      {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":   {},
 	"httpapi/s3/s3test": {"httpapi/api"},
-	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "httpapi/s3/s3test", "blobs/upload", "cluster/joincode", "node/writeback", "node/space"),
-	"httpapi/transfer":  {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
-	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
-	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
-	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
+	"httpapi/apitest": withRoutes("httpapi", "httpapi/links", "httpapi/s3", "httpapi/s3/s3test", "blobs/upload",
+		"cluster/joincode", "node/writeback", "node/space"),
+	"httpapi/transfer": {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
+	"httpapi/problem":  {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
+	"httpapi/backup":   {"blobs"},                                                                 // only for Ref and ChunkSize
+	"httpapi/migrate":  {"cluster/state"},                                                         // only for names without case and accents
 	"httpapi/cli": {"httpapi/api", "httpapi/cli/*", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/originals",
 		"node/library", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},

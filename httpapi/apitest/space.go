@@ -47,7 +47,8 @@ func (r *Rig) AddReplaced(as string) string {
 		source.Node = n.ID
 	}
 	add := state.AddMedia{
-		ID: "replaced", Owner: source.Owner, Name: "a.mkv", Place: "Films/a.mkv", Source: source.ID, In: "a.mkv", Content: content("original"), At: r.Clock.Now(),
+		ID: "replaced", Owner: source.Owner, Name: "a.mkv", Place: "Films/a.mkv", Source: source.ID, In: "a.mkv",
+		Content: content("original"), At: r.Clock.Now(),
 	}
 	r.Log.Must(r.T, state.AddSource{Source: source}, add)
 	old := state.ServedVersion{File: r.Log.View().Item(add.ID).Version(), In: add.In}

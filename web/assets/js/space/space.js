@@ -43,7 +43,8 @@ export function SaveSpace() {
     h('div', { key: 'head', class: 'page-head' },
       h('h1', { class: 'page-title' }, t('space.title')),
       h(Button, { id: 'space-choose', icon: 'folder', class: 'compact', run: () => chooseFolder(folder) }, t('space.choose')),
-      user.value.role === 'admin' && h(Button, { id: 'space-add', icon: 'plus', class: 'compact', run: () => addSource(({ as = '' }) => show(as)) }, t('sources.add'))),
+      user.value.role === 'admin' &&
+        h(Button, { id: 'space-add', icon: 'plus', class: 'compact', run: () => addSource(({ as = '' }) => show(as)) }, t('sources.add'))),
     h(FolderReport, { key: `folder ${folder}`, folder }),
   ];
 }
