@@ -93,6 +93,8 @@ type Preview struct {
 	Crop     [4]float64 `json:"crop"`             // shares of the original that the result lacks: top, bottom, left and right
 	CRF      float64    `json:"crf,omitzero"`     // of the sample
 
+	Approximate bool `json:"approximate,omitempty"` // the real result may be clearly better or worse here than the sample
+
 	SubtitlesHidden bool `json:"subtitles_hidden,omitempty"` // those to burn in are not shown, because finding them means reading a large file
 }
 

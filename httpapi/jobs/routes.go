@@ -233,7 +233,7 @@ func (s *Server) Routes() endpoint.Group {
 				More: "Takes the same request as `/convert/plan`, and encodes a second of video. A token also needs the scope `read`.",
 				With: with{
 					openapi.Query("at", "Seconds from the start of the input", 0.0),
-					openapi.Query("crf", "If the plan has `finds_crf`: the CRF from `/convert/estimate`", 0.0),
+					openapi.Query("crf", "If the plan has `finds_crf`: the CRF from `/convert/estimate`. With `per_scene`, the node finds that of the scene", 0.0),
 					openapi.Query("thumbnail", "`true`: only a small picture of the original, at the keyframe before `at`", ""),
 					motionParam,
 				},

@@ -55,12 +55,14 @@ type Planner struct {
 
 	previewing, estimating chan struct{} // semaphores
 	inspected              *lru.Cache[inspectionKey, inspection]
+	scenes                 *lru.Cache[sceneKey, sceneCRF]
 }
 
 // New returns a Planner.
 func New(cfg Config) *Planner {
 	inspected, _ := lru.New[inspectionKey, inspection](maxInspections) // cannot fail: the size is positive
-	return &Planner{cfg: cfg, inspected: inspected, previewing: make(chan struct{}, maxPreviews), estimating: make(chan struct{}, 1)}
+	scenes, _ := lru.New[sceneKey, sceneCRF](maxInspections)
+	return &Planner{cfg: cfg, inspected: inspected, scenes: scenes, previewing: make(chan struct{}, maxPreviews), estimating: make(chan struct{}, 1)}
 }
 
 // Convert queues a conversion of the item. An unusable format, option or input is rejected

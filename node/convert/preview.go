@@ -49,6 +49,18 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	still := shown.Sampler().StillAt(x, at, q.At == nil || q.Thumbnail, margins)
 	preview := api.Preview{At: still.At, SubtitlesHidden: subtitles}
 	if encodes {
+		preview.Approximate = isRough(d.plan, q.CRF)
+	}
+	if encodes && d.hasScenes() && plan.HasSegment(x, still.Segment) {
+		scene, err := p.searchScene(ctx, &item, d, x, still.Input)
+		if err != nil {
+			return preview, sampleError(&item, err)
+		}
+		leavesScene := moves && still.To-margins.After+clip.Frames > scene.frames.To
+		shown, _ = previewPlan(d.plan, encodes, scene.crf)
+		preview.Approximate = !scene.isWhole || leavesScene
+	}
+	if encodes {
 		preview.CRF, preview.Crop = shown.CRF(), shown.Video.Overlay().CroppedShares()
 	}
 	err = p.withSamples(ctx, &item, d, shown, x, []plan.Sample{still.Sample}, func(t encode.Task) error {
@@ -68,6 +80,16 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 	})
 	return preview, sampleError(&item, err)
 }
+
+// isRough reports whether the quality of a frame depends on more of the video than a sample has. crf is that of the query.
+func isRough(asked plan.Plan, crf float64) bool {
+	_, hasCeiling := asked.Video.Ceiling()
+	isGuessed := asked.FindsCRF() && crf == 0
+	return hasCeiling || isGuessed || asked.HasTargetRate() || asked.Video.PerScene
+}
+
+// hasScenes reports whether each scene would get its own CRF. A video that is not split has only one.
+func (d *draft) hasScenes() bool { return d.plan.Video.PerScene && d.count(state.Segment) > 0 }
 
 // previewPlan returns the untrimmed conversion of the video at a CRF, or for only its original. hidesSubtitles is as for [withoutSlowSubtitles].
 func previewPlan(asked plan.Plan, encodes bool, crf float64) (_ plan.Plan, hidesSubtitles bool) {

@@ -60,6 +60,42 @@ func (e *Encoder) encodeScenes(ctx context.Context, a attempt, x media.Index, s 
 	return w.report, err
 }
 
+// FindScene returns the scene that has a frame, among those into which [Encoder.Segment] would cut a segment.
+func (e *Encoder) FindScene(ctx context.Context, t Task, x media.Index, s media.Segment, frame int) (media.Segment, error) {
+	w, err := e.beginScenes(t, x)
+	if err != nil {
+		return s, err
+	}
+	defer os.Remove(w.whole.extractFile())
+	changes, err := w.findChanges(ctx, s)
+	scenes := w.whole.plan.Timeline(x).Scenes(s, changes)
+	return scenes[sort.Search(len(scenes)-1, func(i int) bool { return scenes[i].To > frame })], err
+}
+
+// SceneCRF returns the CRF that [Encoder.Segment] would find for a scene. It keeps no output.
+func (e *Encoder) SceneCRF(ctx context.Context, t Task, x media.Index, scene media.Segment) (float64, error) {
+	w, err := e.beginScenes(t, x)
+	if err == nil {
+		w.whole, err = e.withBurnText(ctx, w.whole)
+	}
+	if err != nil {
+		return 0, err
+	}
+	defer os.Remove(t.Output)
+	defer os.Remove(t.Output + ".try")
+	best, err := w.encodeScene(ctx, scene, t.Output, 1)
+	return best.CRF, err
+}
+
+// beginScenes returns the work on the scenes of a task whose progress nobody follows.
+func (e *Encoder) beginScenes(t Task, x media.Index) (*sceneWork, error) {
+	a, err := e.begin(t)
+	if err == nil {
+		err = e.runner.CheckEncoders(a.plan.Encoders())
+	}
+	return &sceneWork{encoder: e, whole: a, index: x, search: plan.NewSceneSearch(a.plan), progress: func(ffmpeg.Progress) {}}, err
+}
+
 // spent adds the cost of a run to the report.
 func (w *sceneWork) spent(run ffmpeg.Result) {
 	w.report.CPU, w.report.Wall, w.report.PeakRSS = w.report.CPU+run.CPU, w.report.Wall+run.Wall, max(w.report.PeakRSS, run.PeakRSS)

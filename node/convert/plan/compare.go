@@ -57,7 +57,7 @@ func MomentAt(result media.Info, x media.Index, at float64, nearKeyframe bool) M
 		lead.Before = 14 // a keyframe is better than the usual frame
 	}
 	frame := AsIs(result).Sampler().StillAt(x, at, nearKeyframe, lead)
-	number := frame.From + frame.Frame
+	number := frame.Input
 	return Moment{float64(x.Micros(0)) / 1e6, float64(x.Micros(number)-x.Micros(0)) / 1e6}
 }
 

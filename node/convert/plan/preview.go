@@ -19,6 +19,7 @@ type Still struct {
 	Sample
 	Frame int     // its number in the encoded sample
 	At    float64 // seconds in the input
+	Input int     // its number in the index, if there is one
 }
 
 // Margins are the numbers of frames that are encoded around a still.
@@ -44,7 +45,7 @@ func (s Sampler) StillAt(x media.Index, at float64, nearKeyframe bool, m Margins
 		at = max(0, min(at, p.videoSeconds()-2/rate))
 		start := max(0, at-float64(lead)/rate)
 		part := Sample{Start: ffmpeg.Micro(start), Seconds: ffmpeg.Micro(at - start + float64(tail+2)/rate)}
-		return Still{part, int((at-start)*p.Video.rate() + 0.5), at}
+		return Still{part, int((at-start)*p.Video.rate() + 0.5), at, 0}
 	}
 	last := len(x.Pictures) - 1
 	frame := sort.Search(last, func(i int) bool { return x.Micros(i+1)-x.FileStart > ffmpeg.Micros(at) })
@@ -56,7 +57,20 @@ func (s Sampler) StillAt(x media.Index, at float64, nearKeyframe bool, m Margins
 	if p.Video.FPS != 0 {
 		before = p.Video.FPS * float64(x.Micros(frame)-x.Micros(part.From)) / 1e6
 	}
-	return Still{Sample{Segment: part}, int(before + 0.5), max(0, float64(x.Micros(frame)-x.FileStart)/1e6)}
+	return Still{Sample{Segment: part}, int(before + 0.5), max(0, float64(x.Micros(frame)-x.FileStart)/1e6), frame}
+}
+
+// ScenePreviewFrames returns how many frames of a scene a machine with that many threads can search while a user waits.
+func (s Sampler) ScenePreviewFrames(threads int) int {
+	const seconds, fewest = 4, 24 // of each encode
+	perFrame := costOf(s.plan, 0).film / s.plan.frames() * s.plan.Video.framesPerInput()
+	return max(fewest, int(seconds*float64(max(1, threads))/max(perFrame, 1e-4)))
+}
+
+// FramesAround returns at most that many frames of a segment, with one of them as near to their middle as possible.
+func FramesAround(s media.Segment, frame, most int) media.Segment {
+	from := max(s.From, min(frame-most/2, s.To-most))
+	return media.Segment{From: from, To: min(s.To, from+most)}
 }
 
 // Unaltered returns the video with the same frames at the same times, but with the picture of the original.
