@@ -418,7 +418,7 @@ func (n *Node) openWork() error {
 	n.planner = convert.New(convert.Config{
 		Node: n.id, State: n.state, Proposer: n.queue, Inputs: n.prober, Encoder: encoder, Fits: n.resultFits, LocalFiles: n.cfg.LocalFiles != "",
 		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.plannedSlots, OwnSlots: n.slots, Now: n.cluster.Now, Logger: n.log,
-		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()), Cards: meshCards{n},
+		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()), Cards: meshCards{n}, Machines: n.peers.machines,
 	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Arriving: uploads, Judge: rules.Judge{},

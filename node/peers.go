@@ -15,6 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
+	"malla/node/convert"
 	"malla/node/convert/worker"
 	"malla/node/probe"
 )
@@ -100,6 +101,16 @@ func (p *peers) slots() []int {
 		nodes = append(nodes, schedule.Node{Slots: k.member.Load.Slots, Pace: schedule.StoredPace(k.record, time.Now())})
 	}
 	return schedule.UsefulSlots(nodes)
+}
+
+// machines returns the nodes that can be given tasks, now or once they are on duty.
+func (p *peers) machines() (all []convert.Machine) {
+	for _, k := range p.workerInfos() {
+		if n, able := k.worker(); able {
+			all = append(all, convert.Machine{Node: n, OffDuty: !k.onDuty()})
+		}
+	}
+	return all
 }
 
 // workers returns the nodes that can now be given tasks that need these encoders.

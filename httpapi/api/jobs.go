@@ -128,7 +128,7 @@ type JobNote struct {
 // Expected is the prediction for a conversion.
 type Expected struct {
 	Size    int64   `json:"size_bytes"`
-	Seconds float64 `json:"duration_seconds"` // of the conversion, if the nodes have no other work
+	Seconds float64 `json:"duration_seconds"` // of the conversion; that of a job is for nodes without other work
 	CRF     float64 `json:"crf,omitzero"`
 	SSIM    float64 `json:"ssim,omitzero"`  // of the video samples; 1 equals the original
 	Score   float64 `json:"score,omitzero"` // of those samples, in the job's metric

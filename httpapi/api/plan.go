@@ -109,6 +109,13 @@ type Picture struct {
 // QuickEstimate is the prediction for a conversion after some samples.
 type QuickEstimate struct {
 	Expected Expected `json:"expected"`
-	Machines int      `json:"machines"`       // that would share the work
-	Next     string   `json:"next,omitempty"` // the cursor for a better estimate; missing if this is the last
+
+	// The lowest and highest likely values. The duration and its range include Wait.
+	SizeRange     [2]int64   `json:"size_range_bytes"`
+	DurationRange [2]float64 `json:"duration_range_seconds"`
+	Wait          float64    `json:"wait_seconds"` // for queued and running work that comes first
+
+	Machines       int    `json:"machines"`        // that would share the work; 0: none can work now, and the duration counts from when they resume
+	PausedMachines int    `json:"paused_machines"` // that could help, but are paused or outside their hours
+	Next           string `json:"next,omitempty"`  // the cursor for a better estimate; missing if this is the last
 }

@@ -118,7 +118,9 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 			return api.Preview{At: 90, Original: picture, Result: picture, Seconds: 5400}, nil
 		},
 		EstimateConversion: func(context.Context, state.Media, state.Conversion, string) (api.QuickEstimate, error) {
-			return api.QuickEstimate{Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, Machines: 3}, nil
+			return api.QuickEstimate{
+				Expected: api.Expected{Size: 4e9, Seconds: 720, CRF: 28}, SizeRange: [2]int64{35e8, 46e8}, DurationRange: [2]float64{480, 1300}, Machines: 3,
+			}, nil
 		},
 		Checker:      intactFiles{},
 		Space:        savedSpace{},

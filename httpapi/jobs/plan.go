@@ -56,6 +56,7 @@ func (c call) estimateConversion() error {
 	if err != nil {
 		return err
 	}
+	ask.For = c.UserID()
 	estimate, err := c.Estimate(c.R().Context(), item, ask, c.Query("cursor"))
 	if err != nil {
 		return err

@@ -34,12 +34,13 @@ type Config struct {
 	Inputs   *probe.Prober
 	Encoder  *encode.Encoder // nil if this node has no FFmpeg
 
-	Encoders func() []uint64 // encoder bit set of each converting node, 0 if it reports none; nil if unknown
-	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
-	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
-	OwnSlots func() int      // that of this node; nil if unknown
-	Cards    Cards           // nil if unknown
-	Threads  int             // that a preview may use
+	Encoders func() []uint64  // encoder bit set of each converting node, 0 if it reports none; nil if unknown
+	Absent   func() []uint64  // like Encoders for the other nodes, which may convert later; may be nil
+	Slots    func() []int     // number of concurrent tasks of each converting node; nil if unknown
+	OwnSlots func() int       // that of this node; nil if unknown
+	Machines func() []Machine // nil if unknown
+	Cards    Cards            // nil if unknown
+	Threads  int              // that a preview may use
 
 	// Fits returns an error if there is no disk space for a temporary conversion. It may be nil.
 	Fits       func(input blobs.Ref, least Demand) error

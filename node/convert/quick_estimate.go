@@ -2,10 +2,9 @@ package convert
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
+	"malla/node/input"
 	"malla/node/media"
 )
 
@@ -24,36 +24,12 @@ const (
 	maxQuickMemory  = 2 << 30 // bytes
 )
 
-// A sampleTally is what a quick estimate has measured so far. The client keeps it, so any node can continue.
-type sampleTally struct {
-	Rounds []plan.Measurement `json:"r"` // that are complete
-	Sum    plan.Measurement   `json:"s"` // of the current round
-	Taken  int                `json:"n"` // samples in Sum
-}
-
-func parseTally(cursor string, samples int) (t sampleTally, err error) {
-	if cursor == "" {
-		return t, nil
-	}
-	text, err := base64.RawURLEncoding.DecodeString(cursor)
-	absurd := func(m plan.Measurement) bool {
-		return min(m.CRF, m.SSIM, m.Score, m.Seconds, float64(m.Bytes), float64(m.Frames)) < 0 ||
-			max(m.CRF, m.Score, 100*m.SSIM) > 1000 || max(m.Seconds, float64(m.Frames), float64(m.Bytes)/1e4) > 1e8
-	}
-	if err != nil || json.Unmarshal(text, &t) != nil || t.Taken < 0 || t.Taken >= samples || len(t.Rounds) >= plan.SearchRounds ||
-		absurd(t.Sum) || slices.ContainsFunc(t.Rounds, func(m plan.Measurement) bool { return absurd(m) || m.Frames == 0 }) {
-		return t, state.InvalidField("cursor", "must be the value of next from an earlier response")
-	}
-	return t, nil
-}
-
-func (t sampleTally) cursor() string {
-	text, _ := json.Marshal(t) // cannot fail: the numbers are finite
-	return base64.RawURLEncoding.EncodeToString(text)
-}
-
 // QuickEstimate encodes the next few samples after a cursor, and predicts a conversion from all samples so far.
 func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state.Conversion, cursor string) (api.QuickEstimate, error) {
+	t, err := parseTally(cursor)
+	if err != nil {
+		return api.QuickEstimate{}, err
+	}
 	d, leave, err := p.beginSamples(ctx, p.estimating, &item, ask)
 	if err != nil {
 		return api.QuickEstimate{}, err
@@ -62,76 +38,113 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 	if err := d.plan.Sampler().Check(); err != nil {
 		return api.QuickEstimate{}, UserError(err)
 	}
-	var answer api.QuickEstimate
-	var rounds []plan.Measurement
+	if cursor == "" {
+		t.Audio = p.measureAudio(ctx, &item, d)
+	}
 	if d.plan.EncodesVideo() {
-		if rounds, answer.Next, err = p.measureMore(ctx, &item, d, cursor); err != nil {
-			return answer, sampleError(&item, err)
+		if err := p.measureMore(ctx, &item, d, &t); err != nil {
+			return api.QuickEstimate{}, sampleError(&item, err)
 		}
 	}
-	slots, machines := p.usableSlots(d)
-	if d.plan.Format.Kind == media.Audio {
-		slots, machines = 1, 1
-	}
-	m := d.plan.Sampler().Estimate(rounds, d.plan.Sampler().GuessAudioSample(), slots)
-	answer.Expected, answer.Machines = api.Expected{Size: m.Bytes, Seconds: api.Round2(m.Seconds), CRF: m.CRF, SSIM: m.SSIM, Score: m.Score}, max(1, machines)
-	return answer, nil
+
+	c, sampler := p.crewFor(d), d.plan.Sampler()
+	m, evidence := predict(d, t, c.speed*c.ownPace)
+	wait := p.delay(d, c, ask, m.Seconds)
+	size, duration := sampler.SizeRange(m.Bytes, evidence), sampler.TimeRange(m.Seconds, wait, evidence)
+	return api.QuickEstimate{
+		Expected:       api.Expected{Size: m.Bytes, Seconds: api.Round2(m.Seconds + wait), CRF: m.CRF, SSIM: m.SSIM, Score: m.Score},
+		SizeRange:      [2]int64{int64(size[0]), int64(size[1])},
+		DurationRange:  [2]float64{api.Round2(duration[0]), api.Round2(duration[1])},
+		Wait:           api.Round2(wait),
+		Machines:       c.working,
+		PausedMachines: c.offDuty,
+		Next:           t.next(d.plan),
+	}, ctx.Err()
 }
 
-// measureMore returns the rounds of samples, of which the last may be extrapolated, and the next cursor.
-func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, cursor string) (rounds []plan.Measurement, next string, err error) {
-	atCRF := func(rounds []plan.Measurement) plan.Plan {
-		to := d.plan
-		if to.FindsCRF() {
-			crf, _ := to.Sampler().NextCRF(rounds)
-			to = to.With(to.AtCRF(crf))
-		}
-		to, _ = withoutSlowSubtitles(to)
-		return to
+// predict returns the result of a conversion on idle machines that are as fast as a number of this node's slots.
+func predict(d *draft, t sampleTally, slots float64) (plan.Measurement, plan.Evidence) {
+	sampler := d.plan.Sampler()
+	audio := sampler.GuessAudioSample(d.size())
+	if t.Audio != nil {
+		audio = *t.Audio
 	}
-	x, all := atCRF(nil).Sampler().Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, item) })
-	samples := d.plan.Sampler().QuickSamples(x, all)
-	t, err := parseTally(cursor, len(samples))
+	e := plan.Evidence{Bytes: t.Bytes, Seconds: t.Seconds, Audio: sampler.AudioBytes(audio), AudioMeasured: t.Audio != nil}
+	if !d.plan.EncodesVideo() {
+		return sampler.Estimate(nil, audio, slots), e
+	}
+
+	e.Covered, e.Frames = t.covered(d.plan), float64(t.Sum.Frames)/max(1, t.Bytes.Count)
+	if !t.Sizing {
+		rounds := append(slices.Clip(t.Rounds), t.round(d.plan))
+		_, settled := sampler.NextCRF(rounds)
+		e.Searching = d.plan.SearchesCRF() && !settled
+		return sampler.Estimate(rounds, audio, slots), e
+	}
+	m := sampler.Estimate(t.Rounds, audio, slots)
+	m.Bytes = sampler.VideoBytes(t.round(d.plan)) + e.Audio
+	return m, e
+}
+
+// measureAudio converts a sample of the audio of a small file. It returns nil if the audio must be guessed.
+func (p *Planner) measureAudio(ctx context.Context, item *state.Media, d *draft) *plan.Measurement {
+	if len(d.plan.Tracks.Sounds()) == 0 || d.plan.Input.Size > plan.SmallInput {
+		return nil
+	}
+	var report encode.Report
+	err := p.cfg.Inputs.With(ctx, item, input.Want{Spans: input.All()}, func(f *input.File) (err error) {
+		files := ffmpeg.Params{Input: f.Paths[0], Output: filepath.Join(f.Dir(), "out"), Info: d.plan.Input, Urgency: ffmpeg.Background}
+		report, err = p.cfg.Encoder.SampleAudio(ctx, encode.Task{Params: files, Request: d.plan.Request, Trial: true}, nil)
+		return err
+	})
 	if err != nil {
-		return nil, "", err
+		p.cfg.Logger.DebugContext(ctx, "cannot convert a sample of the audio", "media", item.ID, "err", err)
+		return nil
 	}
-	to := atCRF(t.Rounds)
+	return &plan.Measurement{Bytes: report.Bytes, Seconds: report.CPU.Seconds()}
+}
+
+// measureMore adds the next samples to a tally.
+func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, t *sampleTally) error {
+	to := d.plan
+	if to.FindsCRF() {
+		crf, _ := to.Sampler().NextCRF(t.Rounds)
+		to = to.With(to.AtCRF(crf))
+	}
+	to, _ = withoutSlowSubtitles(to)
+	x, all := to.Sampler().Cuttable(func() (media.Index, error) { return p.indexAtHand(ctx, item) })
+	samples := t.sampler(d.plan).Shuffled(x, all)
+	if t.Taken >= len(samples) {
+		return errBadCursor
+	}
+
 	batch := max(1, min(maxQuickSamples, p.cfg.Threads, int(maxQuickMemory/max(1, to.TaskMemory()))))
 	for first := true; t.Taken < len(samples) && (first || t.Sum.Frames == 0); first = false { // a sample may fall into a gap of the video
-		some := samples[t.Taken:min(len(samples), t.Taken+batch)]
-		parts, err := p.measure(ctx, item, d, to, x, some)
+		parts, err := p.measure(ctx, item, d, to, x, samples[t.Taken:min(len(samples), t.Taken+batch)])
 		if err != nil {
-			return nil, "", err
+			return err
 		}
-		t.Sum, t.Taken = to.Video.Quality().Total(append(parts, t.Sum)), t.Taken+len(some)
+		t.add(to.Video.Quality(), parts)
 	}
 	if t.Sum.Frames == 0 {
-		return nil, "", &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The samples have no frames. Convert the file without an estimate."}
+		return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The samples have no frames. Convert the file without an estimate."}
 	}
 	if d.plan.SearchesCRF() && t.Sum.ScoreIn(to.Video.Metric) == 0 {
-		return nil, "", encode.UnscoredError(to.Video.Metric)
+		return encode.UnscoredError(to.Video.Metric)
 	}
-	rounds = append(slices.Clip(t.Rounds), d.plan.Sampler().AsRound(t.Sum, t.Taken))
-	if t.Taken < len(samples) {
-		return rounds, t.cursor(), nil
-	}
-	if d.plan.FindsCRF() && len(rounds) < plan.SearchRounds {
-		if _, settled := d.plan.Sampler().NextCRF(rounds); !settled {
-			next = sampleTally{Rounds: rounds}.cursor()
-		}
-	}
-	return rounds, next, nil
+	return nil
 }
 
 // measure encodes samples at the same time, with only the processor time that nothing else wants.
 func (p *Planner) measure(ctx context.Context, item *state.Media, d *draft, to plan.Plan, x media.Index, some []plan.Sample) ([]plan.Measurement, error) {
 	parts, failed := make([]plan.Measurement, len(some)), make([]error, len(some))
+	keySpacing := d.plan.Splitter(p.rate(d.plan.CostClass()), p.slotsFor(d)).KeySpacing(d.whole != "")
 	err := p.withSamples(ctx, item, d, to, x, some, func(t encode.Task) error {
 		var all sync.WaitGroup
 		for i, s := range some {
 			one := t
 			one.Output, one.Threads, one.Urgency, one.Score = t.Output+strconv.Itoa(i), 1, ffmpeg.Background, true
-			all.Go(func() { parts[i], failed[i] = p.measureOne(ctx, one, x, s) })
+			all.Go(func() { parts[i], failed[i] = p.measureOne(ctx, one, x, s, keySpacing) })
 		}
 		all.Wait()
 		return errors.Join(failed...)
@@ -139,7 +152,7 @@ func (p *Planner) measure(ctx context.Context, item *state.Media, d *draft, to p
 	return parts, err
 }
 
-func (p *Planner) measureOne(ctx context.Context, t encode.Task, x media.Index, s plan.Sample) (_ plan.Measurement, err error) {
+func (p *Planner) measureOne(ctx context.Context, t encode.Task, x media.Index, s plan.Sample, keySpacing float64) (_ plan.Measurement, err error) {
 	defer os.Remove(t.Output)
 	var report encode.Report
 	if plan.HasSegment(x, s.Segment) {
@@ -154,5 +167,5 @@ func (p *Planner) measureOne(ctx context.Context, t encode.Task, x media.Index, 
 	if !t.Request.UsesHardware() { // the clock also counts the waiting for a processor
 		report.Wall, report.Scoring = report.CPU-report.ScoringCPU, report.ScoringCPU
 	}
-	return report.Typical(t.Request), nil
+	return report.WithKeyframes(plan.New(t.Request, t.Info), keySpacing), nil
 }

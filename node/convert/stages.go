@@ -58,6 +58,8 @@ func (p *Planner) planSearch(ctx context.Context, item *state.Media, d *draft) e
 	}
 	d.whole = encode.whole
 	switch {
+	case d.estimate && !d.plan.FindsCRF() && p.cfg.State.View().Level() >= state.PreserveLevel: // older nodes would scale these samples wrongly
+		p.planEstimate(d, p.samplesBy(ctx, item, before, d.plan.Sampler().ForEstimate()))
 	case d.estimate:
 		p.planEstimate(d, p.samples(ctx, item, before))
 	case d.plan.Video.PerScene && d.whole == "": // each segment searches by itself
@@ -82,6 +84,10 @@ func (p *Planner) rate(class string) float64 {
 
 // samples chooses the samples of a conversion that is not planned yet.
 func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []plan.Sample {
+	return p.samplesBy(ctx, item, d, d.plan.Sampler())
+}
+
+func (p *Planner) samplesBy(ctx context.Context, item *state.Media, d draft, sampler plan.Sampler) []plan.Sample {
 	if !d.plan.EncodesVideo() {
 		return nil
 	}
@@ -90,7 +96,7 @@ func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []pla
 	if d.whole == "" && !(d.hurried && isSlowToIndex(item)) {
 		x, all = d.plan.Sampler().Cuttable(func() (media.Index, error) { return p.segmentIndex(ctx, item, &d) })
 	}
-	return d.plan.Sampler().Samples(x, all, p.rate(d.plan.CostClass()))
+	return sampler.Samples(x, all, p.rate(d.plan.CostClass()))
 }
 
 // planBudget plans a first pass over all segments, and samples that relate its sizes to the real ones.
@@ -116,21 +122,13 @@ func (p *Planner) planEstimate(d *draft, samples []plan.Sample) {
 	case len(samples) > 0:
 		last.Stage = 1
 	}
-	last.Slots, _ = p.usableSlots(d)
+	last.Slots = p.crewFor(d).slots()
 	d.addSamples(samples, 0, last.Stage, 1)
+	for i := range d.tasks {
+		d.tasks[i].Slots = last.Slots
+	}
 	d.tasks = append(d.tasks, last)
 	d.recipe += " estimate" // it neither reuses nor resumes a conversion
-}
-
-// usableSlots returns how many slots of how many machines can work on a conversion. Both are 0 if that is unknown.
-func (p *Planner) usableSlots(d *draft) (slots, machines int) {
-	for _, n := range p.slotsFor(d) {
-		if d.whole == "" {
-			slots, machines = slots+n, machines+1
-		}
-		slots, machines = max(slots, n), max(machines, 1)
-	}
-	return slots, machines
 }
 
 // addSamples adds a round of the samples to each stage from first until before end. weight scales their cost.

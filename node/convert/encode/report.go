@@ -1,6 +1,7 @@
 package encode
 
 import (
+	"math"
 	"time"
 
 	"malla/node/convert/damage"
@@ -57,11 +58,26 @@ func (r Report) Measurement(asked spec.Request) plan.Measurement {
 // Typical is like [Report.Measurement], for what the frames of a scored sample would take within the
 // whole video, where keyframes are rarer and FFmpeg is running already.
 func (r Report) Typical(asked spec.Request) plan.Measurement {
-	const usualKeyInterval = 200 // frames
+	const usualKeySpacing = 200 // frames
+	if r.Frames >= usualKeySpacing {
+		return r.typical(asked, 0, usualKeySpacing)
+	}
+	return r.typical(asked, 1, usualKeySpacing)
+}
+
+// WithKeyframes is like [Report.Typical] for a video with a known [plan.Splitter.KeySpacing].
+func (r Report) WithKeyframes(p plan.Plan, spacing float64) plan.Measurement {
+	return r.typical(p.Request, math.Ceil(float64(r.Frames)/float64(p.Video.KeyInterval())), spacing)
+}
+
+// typical replaces a number of keyframes in the sample by one in every spacing frames.
+func (r Report) typical(asked spec.Request, keys, spacing float64) plan.Measurement {
 	m := r.Measurement(asked)
-	if n, key := float64(m.Frames), float64(r.KeyBytes); asked.HasCRF() && n > 1 && n < usualKeyInterval && r.KeyBytes < m.Bytes {
-		other := (float64(m.Bytes) - key) / (n - 1)
-		m.Bytes = int64(n * (other + max(0, key-other)/usualKeyInterval))
+	n, key := float64(m.Frames), float64(r.KeyBytes)
+	hasOthers := n > keys && keys*key < float64(m.Bytes)
+	if asked.HasCRF() && keys > 0 && hasOthers {
+		other := (float64(m.Bytes) - keys*key) / (n - keys)
+		m.Bytes = int64(n * (other + max(0, key-other)/spacing))
 	}
 	if asked.SearchesCRF() {
 		m.Seconds += r.Scoring.Seconds()

@@ -32,10 +32,10 @@ func (s Sampler) AudioSample() Sample {
 
 // Estimate predicts the result of the conversion on a number of idle slots, from the totals of the rounds
 // of video samples and the result of [Sampler.AudioSample]. It is pure.
-func (s Sampler) Estimate(rounds []Measurement, audio Measurement, slots int) Measurement {
+func (s Sampler) Estimate(rounds []Measurement, audio Measurement, slots float64) Measurement {
 	p := s.plan
 	times := p.Duration() / max(s.AudioSample().Seconds, 0.001)
-	audioBytes, audioSeconds := int64(times*float64(audio.Bytes)), StartCost+times*max(0, audio.Seconds-StartCost)
+	audioBytes, audioSeconds := s.AudioBytes(audio), StartCost+times*max(0, audio.Seconds-StartCost)
 	var m Measurement
 	switch c := p.Tracks; {
 	case len(rounds) > 0:
@@ -47,8 +47,18 @@ func (s Sampler) Estimate(rounds []Measurement, audio Measurement, slots int) Me
 	if p.SizeMB != 0 {
 		m.Bytes = min(m.Bytes, p.SizeLimit())
 	}
-	m.Seconds = max((m.Seconds+audioSeconds)/float64(max(1, slots)), audioSeconds) + copyCost*float64(p.Input.Size+m.Bytes)
+	m.Seconds = max((m.Seconds+audioSeconds)/cmp.Or(slots, 1), audioSeconds) + copyCost*float64(p.Input.Size+m.Bytes)
 	return m
+}
+
+// AudioBytes returns the size of all audio, from the result of [Sampler.AudioSample].
+func (s Sampler) AudioBytes(sample Measurement) int64 {
+	return int64(s.plan.Duration() / max(s.AudioSample().Seconds, 0.001) * float64(sample.Bytes))
+}
+
+// VideoBytes returns the size of the video at the CRF of a round of samples.
+func (s Sampler) VideoBytes(round Measurement) int64 {
+	return int64(s.timesRound(round) * float64(round.Bytes))
 }
 
 // estimateVideo extrapolates the round that came closest to the wanted CRF.
@@ -63,7 +73,11 @@ func (s Sampler) estimateVideo(rounds []Measurement) Measurement {
 	all := Measurement{CRF: crf, SSIM: m.SSIM, Score: m.Score, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
 	switch {
 	case p.SearchesCRF():
-		all.Seconds += Total(rounds).Seconds
+		if p.Video.PerScene {
+			all.Seconds *= 1 + sceneSearch
+		} else {
+			all.Seconds += Total(rounds).Seconds
+		}
 		if scale := p.Video.crfScale(); crf != m.CRF && crf > scale.least && crf < scale.most {
 			all = all.WithScore(p.Video.Metric, p.Video.Target)
 		}

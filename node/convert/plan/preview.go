@@ -111,8 +111,8 @@ func (p Plan) FindsCRF() bool { return p.SearchesCRF() || p.SharesBits() }
 // NearestCRF returns the valid CRF that is closest to crf.
 func (v Video) NearestCRF(crf float64) float64 { return v.crfScale().nearest(crf) }
 
-// quick returns the sampler for a user who waits.
-func (s Sampler) quick() Sampler {
+// Quick returns the sampler for a user who waits.
+func (s Sampler) Quick() Sampler {
 	p := s.plan
 	most, seconds := 16.0, minSampleSeconds
 	if p.FindsCRF() { // it takes several rounds
@@ -125,12 +125,13 @@ func (s Sampler) quick() Sampler {
 	return s
 }
 
-// QuickSamples is like [Sampler.Samples] with fewer and shorter samples. Their order spreads even the first few over the video.
+// QuickSamples returns the [Sampler.Shuffled] samples of [Sampler.Quick].
 func (s Sampler) QuickSamples(x media.Index, all media.Segment) []Sample {
-	if !s.plan.EncodesVideo() || s.plan.videoSeconds() <= 0 {
-		return nil
-	}
-	samples := s.quick().Samples(x, all, 0)
+	return s.Quick().Shuffled(x, all)
+}
+
+// spreadOut returns samples in an order in which each lies far from those before it.
+func spreadOut(samples []Sample) []Sample {
 	order := make([]int, len(samples))
 	for i := range order {
 		order[i] = i
@@ -145,13 +146,11 @@ func (s Sampler) QuickSamples(x media.Index, all media.Segment) []Sample {
 
 // AsRound scales the total of some [Sampler.QuickSamples] to what a round of [Sampler.Samples] would measure.
 func (s Sampler) AsRound(sum Measurement, taken int) Measurement {
-	times := s.count * s.share / (float64(taken) * s.quick().share)
-	sum.Bytes, sum.Frames, sum.Seconds = int64(times*float64(sum.Bytes)), max(1, int64(times*float64(sum.Frames)+0.5)), times*sum.Seconds
-	return sum
+	return s.Scaled(sum, float64(taken)*s.Quick().share)
 }
 
 // GuessAudioSample returns what [Sampler.AudioSample] would measure for typical audio. That needs no input.
-func (s Sampler) GuessAudioSample() Measurement {
+func (s Sampler) GuessAudioSample(size Size) Measurement {
 	share := s.AudioSample().Seconds / max(s.plan.Duration(), 0.001)
-	return Measurement{Bytes: int64(share * float64(s.plan.Size().GuessAudio())), Seconds: StartCost + share*restCost(s.plan)}
+	return Measurement{Bytes: int64(share * float64(size.GuessAudio())), Seconds: StartCost + share*restCost(s.plan)}
 }

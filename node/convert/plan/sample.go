@@ -80,7 +80,9 @@ func (s Sampler) Samples(x media.Index, all media.Segment, rate float64) []Sampl
 		at := (float64(i)+0.5)/count - share/2
 		from := all.From + int(at*frames)
 		// A nearby keyframe saves decoding the frames before the sample.
-		if key, ok := x.KeyAt(from); ok && key.Picture >= all.From && float64(from-key.Picture) < frames/count/4 {
+		key, ok := x.KeyAt(from)
+		room := frames * min(1/count/4, 1/count-share) // without overlapping the previous one
+		if ok && key.Picture >= all.From && float64(from-key.Picture) < room {
 			from = key.Picture
 		}
 		part := media.Segment{From: from, To: min(all.To, from+int(math.Ceil(share*frames))), Cost: StartCost + share*cost}

@@ -23,7 +23,8 @@ type findings struct {
 func (w *Worker) findings(t *taskRun) findings {
 	f := findings{Budget: plan.Budget{Plan: t.asked}}
 	rounds := make([][]plan.Measurement, t.task.Stage)
-	complexity := map[int]int64{} // first frame -> bytes
+	sampled := make([]float64, t.task.Stage) // seconds in each round
+	complexity := map[int]int64{}            // first frame -> bytes
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
 		switch {
 		case k.Kind == state.Segment:
@@ -33,6 +34,7 @@ func (w *Worker) findings(t *taskRun) findings {
 			complexity[k.From] = k.Measured.Bytes
 		case k.Kind == state.Sample && k.Stage < len(rounds):
 			rounds[k.Stage] = append(rounds[k.Stage], plan.Measurement(k.Measured))
+			sampled[k.Stage] += k.Seconds
 		case k.Kind == state.Audio && k.Output != nil:
 			f.Rest = k.Output.Blob.Size
 		}
@@ -40,10 +42,15 @@ func (w *Worker) findings(t *taskRun) findings {
 	for _, k := range f.segments {
 		f.Segments = append(f.Segments, plan.Share{Complexity: complexity[k.From], CRF: k.Measured.CRF, Bytes: k.Measured.Bytes})
 	}
-	for _, round := range rounds {
-		if sum := t.asked.Video.Quality().Total(round); sum.Frames > 0 {
-			f.Rounds = append(f.Rounds, sum)
+	for i, round := range rounds {
+		sum := t.asked.Video.Quality().Total(round)
+		if sum.Frames == 0 {
+			continue
 		}
+		if sampler := t.asked.Sampler(); t.job.Estimate && sampled[i] > 0 { // see [plan.Sampler.ForEstimate]
+			sum = sampler.Scaled(sum, sampler.ShareOf(sampled[i]))
+		}
+		f.Rounds = append(f.Rounds, sum)
 	}
 	return f
 }
@@ -178,11 +185,15 @@ func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err
 func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement {
 	switch {
 	case t.task.Kind == state.Estimate:
-		return t.asked.Sampler().Estimate(w.findings(t).Rounds, plan.Measurement{Bytes: report.Bytes, Seconds: report.Wall.Seconds()}, t.task.Slots)
+		return t.asked.Sampler().Estimate(w.findings(t).Rounds, plan.Measurement{Bytes: report.Bytes, Seconds: report.Wall.Seconds()}, float64(t.task.Slots))
 	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
 		return plan.Measurement{}
 	case t.task.Kind == state.Assembly:
 		return w.findings(t).total(t.asked.Video)
+	case t.job.Estimate && t.task.Slots > 0: // older planners set none
+		learned, _ := w.cfg.State.View().Rate(t.asked.CostClass())
+		splitter := t.asked.Splitter(float64(learned.CPU)/1000, []int{t.task.Slots})
+		return report.WithKeyframes(t.plan, splitter.KeySpacing(t.job.Whole != ""))
 	case t.job.Estimate, t.prover.isTrial(&t.task):
 		return report.Typical(t.plan.Request)
 	}
