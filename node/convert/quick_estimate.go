@@ -82,7 +82,7 @@ func predict(d *draft, t sampleTally, slots float64) (plan.Measurement, plan.Evi
 		return sampler.Estimate(rounds, audio, slots), e
 	}
 	m := sampler.Estimate(t.Rounds, audio, slots)
-	m.Bytes = sampler.VideoBytes(t.round(d.plan)) + e.Audio
+	m.CRF, m.Bytes = t.Sum.CRF, sampler.VideoBytes(t.round(d.plan))+e.Audio
 	return m, e
 }
 
@@ -109,6 +109,9 @@ func (p *Planner) measureMore(ctx context.Context, item *state.Media, d *draft, 
 	to := d.plan
 	if to.FindsCRF() {
 		crf, _ := to.Sampler().NextCRF(t.Rounds)
+		if t.Sizing && to.Video.PerScene {
+			crf = plan.NewSceneSearch(to).MeanCRF(crf)
+		}
 		to = to.With(to.AtCRF(crf))
 	}
 	to, _ = withoutSlowSubtitles(to)

@@ -104,7 +104,8 @@ func (t sampleTally) next(asked plan.Plan) string {
 		return following.cursor()
 	}
 	following.Sizing = true
-	if asked.SearchesCRF() && following.sampler(asked).Covered() > 1.5*t.covered(asked) {
+	seesMore := following.sampler(asked).Covered() > 1.5*t.covered(asked)
+	if asked.SearchesCRF() && (seesMore || asked.Video.PerScene) {
 		return following.cursor()
 	}
 	return ""

@@ -197,6 +197,11 @@ func (s *SceneSearch) Finish(crf float64) {
 	s.crfs, s.probes, s.finals = append(s.crfs, crf), nil, nil
 }
 
+// MeanCRF returns about the mean CRF of the scenes, if the whole video would just reach its target at crf.
+func (s *SceneSearch) MeanCRF(crf float64) float64 {
+	return s.scale().nearest(crf - s.safety*s.halving)
+}
+
 // scale returns the CRFs that scenes may have. They must stay below 58, from which SVT-AV1 4.1 writes another sequence header.
 func (s *SceneSearch) scale() crfScale {
 	scale := s.plan.Video.crfScale()
