@@ -85,7 +85,9 @@ func (p *Planner) Preview(ctx context.Context, item state.Media, ask state.Conve
 func isRough(asked plan.Plan, crf float64) bool {
 	_, hasCeiling := asked.Video.Ceiling()
 	isGuessed := asked.FindsCRF() && crf == 0
-	return hasCeiling || isGuessed || asked.HasTargetRate() || asked.Video.PerScene
+	knowsRate := asked.SharesBits() && asked.Sampler().Thorough().Covered() > 0.5 // an estimate has seen most of the video
+	isSteered := asked.HasTargetRate() && !knowsRate
+	return hasCeiling || isGuessed || isSteered || asked.Video.PerScene
 }
 
 // hasScenes reports whether each scene would get its own CRF. A video that is not split has only one.

@@ -11,6 +11,7 @@ import (
 const (
 	thoroughSamples   = 16
 	thoroughCost      = 3   // CPU seconds for each, unless that is less than the shortest sample
+	minThoroughFrames = 24
 	maxThoroughFrames = 200 // a longer one gains little
 )
 
@@ -27,7 +28,7 @@ func (s Sampler) Thorough() Sampler {
 	}
 	all := p.videoSeconds()
 	affordable := min(all*thoroughCost/max(costOf(p, 0).film, 0.001), maxThoroughFrames/p.Video.rate())
-	shortest = max(shortest, MinSegmentFrames/p.Video.rate())
+	shortest = max(shortest, minThoroughFrames/p.Video.rate())
 	seconds := max(shortest, affordable)
 
 	wanted := max(2, math.Ceil(all/seconds))
