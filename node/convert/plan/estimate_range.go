@@ -57,7 +57,7 @@ func (s Sampler) SizeRange(bytes int64, e Evidence) Range {
 	case p.HasTargetRate():
 		r = around(video, 0.08)
 	default:
-		doubts := []float64{e.Bytes.doubt(0.5, e.Covered), 0.05, 4 / max(e.Frames, 10)} // a short sample is encoded differently
+		doubts := []float64{e.Bytes.doubt(0.5, e.Covered), 0.05, 7 / max(e.Frames, 20)} // a short sample is encoded differently
 		if e.Searching {
 			doubts = append(doubts, 0.4)
 		}

@@ -10,7 +10,7 @@ import (
 // Limits of the samples of [Sampler.Thorough].
 const (
 	thoroughSamples   = 16
-	thoroughCost      = 3   // CPU seconds for each, unless that is less than the shortest sample
+	thoroughCost      = 3 // CPU seconds for each, unless that is less than the shortest sample
 	minThoroughFrames = 24
 	maxThoroughFrames = 200 // a longer one gains little
 )
