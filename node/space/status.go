@@ -122,7 +122,7 @@ func (s *survey) whyWaiting(m *state.Media, f facts, attempt *state.RuleFile) ap
 		return api.SpaceNoRule
 	case f.rule.Rule.Paused:
 		return api.SpacePaused
-	case s.View.Level() < state.FilmLevel:
+	case s.level < state.FilmLevel:
 		return api.SpaceNotUpgraded
 	case !f.isDue:
 		return api.SpaceTooNew

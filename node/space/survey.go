@@ -14,6 +14,7 @@ import (
 type survey struct {
 	Reporter
 	query   Query
+	level   int
 	rules   map[state.FolderID][]*rule // the owner's that replace videos; the paused ones are last
 	targets map[string]bool            // of those rules
 	served  map[state.SourceID]servedFolder
@@ -42,7 +43,7 @@ type video struct {
 }
 
 func newSurvey(r Reporter, q Query) *survey {
-	s := &survey{Reporter: r, query: q, rules: map[state.FolderID][]*rule{}, targets: map[string]bool{}, guesses: newGuesser()}
+	s := &survey{Reporter: r, query: q, level: r.View.Level(), rules: map[state.FolderID][]*rule{}, targets: map[string]bool{}, guesses: newGuesser()}
 	s.trashed = sync.OnceValue(func() map[state.MediaID]*state.Trashed { return trashedOriginals(r.View, q.Owner) })
 	s.served = map[state.SourceID]servedFolder{}
 	for source := range r.View.Sources() {
