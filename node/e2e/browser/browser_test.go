@@ -239,7 +239,7 @@ func shelf(name string) chromedp.CSS {
 
 // anyShelf opens a view of the library that may be empty, and is then listed under More.
 func anyShelf(name string) chromedp.Action[chromedp.Void] {
-	listed := awaitElement(shelf(name), `el !== null || (document.querySelector('#nav-more[aria-expanded="false"]')?.click(), false)`)
+	listed := awaitElement(shelf(name), `el !== null || (document.querySelector('#nav-more')?.click(), false)`)
 	return chromedp.Steps(listed, click(shelf(name)))
 }
 

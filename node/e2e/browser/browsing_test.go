@@ -46,7 +46,7 @@ func TestSelectionEndsWithItsActionAndItsPage(t *testing.T) {
 		t.Errorf("got the playlists %+v, %v, want one with two songs", lists, err)
 	}
 	do(t, page, "select them again", both...)
-	do(t, page, "go to the films", visible("#selection-count"), click(shelf("films")), absent("#selection-count"))
+	do(t, page, "go to the films", visible("#selection-count"), anyShelf("films"), absent("#selection-count"))
 	noComplaints(t, page)
 }
 
@@ -135,7 +135,7 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 	if _, err := ana.AddPlaylist(t.Context(), httpapi.NewPlaylist{Name: "Backwards", Media: []string{songs.Items[1].ID, songs.Items[2].ID}}); err != nil {
 		t.Fatal(err)
 	}
-	do(t, page, "open a playlist of the same songs", click(shelf("playlists")), click(collection("Backwards")))
+	do(t, page, "open a playlist of the same songs", anyShelf("playlists"), click(collection("Backwards")))
 	mentions(t, page, play, "Play")
 	do(t, page, "choose Play in the menu of the album that plays", click(shelf("albums")), rightClick(collection("Blue Hour")), click(`#menu [data-action="play"]`), hidden("#menu"))
 	do(t, page, "queue another album by a right click", rightClick(collection("Colours")), click(of("enqueue")), click("#playlist-toggle"),

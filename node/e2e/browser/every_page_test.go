@@ -73,7 +73,7 @@ func visitsEveryPage(t *testing.T, page context.Context) {
 	const open = `((a) => (document.body.append(a), a.click(), a.remove(), true))(Object.assign(document.createElement('a'), {href: %q}))`
 	start := eval[string](t, page, `location.pathname + location.search`)
 	all := []string{"/app/library"}
-	eval[bool](t, page, `document.querySelector('#nav-more[aria-expanded="false"]')?.click(), true`) // the empty sections too
+	eval[bool](t, page, `document.querySelector('#nav-more')?.click(), true`) // the empty sections too
 	for i := 0; i < len(all); i++ {
 		eval[bool](t, page, fmt.Sprintf(open, all[i]))
 		for _, look := range []struct {

@@ -42,9 +42,11 @@ func TestNavigationListsOnlySectionsWithContent(t *testing.T) {
 	becomes(t, page, "no section is listed", sections, "")
 	becomes(t, page, "phones have three tabs", tabs, "convert home yours")
 
-	do(t, page, "create a first playlist", click("#nav-more"), click(shelf("playlists")), click("#nav-more"))
-	becomes(t, page, "the current page stays listed", sections, "playlists")
-	do(t, page, "name it", click("#playlist-new"), paste("#sheet-name", "Mix"), click(confirm), visible(collection("Mix")), click(link("library")))
+	do(t, page, "create a first playlist", click("#nav-more"), visible(shelf("films")+":focus"), click(shelf("playlists")))
+	do(t, page, "name it", click("#playlist-new"), paste("#sheet-name", "Mix"), click(confirm), visible(collection("Mix")), click(link("library")),
+		chromedp.Reload(), visible("#home"))
+	eval[bool](t, page, listen)
+	becomes(t, page, "the playlist has a section", sections, "playlists")
 	e2e.Upload(t, ana, "dusk.wav", tune("Dusk", "Tide", "Blue Hour", "1"))
 	e2e.Upload(t, ana, "Heat (1995).mp4", e2e.Generated(t, "film.mp4"))
 	const filled = "films albums artists songs playlists folders"

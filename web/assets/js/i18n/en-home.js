@@ -9,7 +9,6 @@ export default {
   'nav.tab.yours': 'You',
   'nav.sections': 'More pages',
   'nav.more': 'More',
-  'nav.less': 'Less',
   'nav.machines': 'Machines',
   'show.home': 'Home',
   'show.favourites': 'Favourites',

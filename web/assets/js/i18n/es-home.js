@@ -9,7 +9,6 @@ export default {
   'nav.tab.yours': 'Tú',
   'nav.sections': 'Más páginas',
   'nav.more': 'Más',
-  'nav.less': 'Menos',
   'nav.machines': 'Equipos',
   'show.home': 'Inicio',
   'show.favourites': 'Favoritos',

@@ -6,7 +6,7 @@ import * as api from '../api.js';
 import { calm } from '../channel.js';
 import { outdated } from './lists.js';
 import { remember, remembered } from '../prefs.js';
-import { user } from '../state.js';
+import { minute, user } from '../state.js';
 
 /** The names of the sections with content; null if the node cannot tell. */
 const filled = signal(/** @type {string[] | null} */ ([]));
@@ -35,6 +35,7 @@ async function load() {
 
 const loadSoon = calm(load, 50, 1000);
 outdated.on(loadSoon);
+minute.subscribe((ticks) => { if (ticks && !document.hidden) loadSoon(); }); // no event tells of playlists and favourites from other devices
 
 let shownFor = ''; // username
 effect(() => {

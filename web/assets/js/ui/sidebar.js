@@ -58,20 +58,23 @@ function Work() {
 const libraryGroups = ['watch', 'listen', 'yours'];
 const showsEmpty = signal(false); // sections of the library
 
+/** Lists the empty sections too. The button leaves to make room for them, so the first of them gets the focus. @param {Page} first */
+function showEmpty(first) {
+  showsEmpty.value = true;
+  requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(`#library-views [data-show=${first.name}]`))?.focus());
+}
+
 /** The sections of the library that have content, and a button for the others. */
 function LibraryViews() {
-  const hasEmpty = libraryGroups.some((group) => filledPagesOf(group).length < pagesOf(group).length);
   const listed = showsEmpty.value ? pagesOf : filledPagesOf;
-  const more = t(showsEmpty.value ? 'nav.less' : 'nav.more');
+  const firstHidden = libraryGroups.flatMap((group) => pagesOf(group).filter((page) => !listed(group).includes(page))).at(0);
   return h('div', { id: 'library-views' },
     libraryGroups.map((group) => listed(group).length > 0 && [
       h('h2', { key: group }, t('nav.' + group)),
       listed(group).map((page) => h(PageLink, { key: page.name, page })),
     ]),
-    hasEmpty && h('button', {
-      id: 'nav-more', class: 'nav-more', type: 'button', title: more, 'aria-expanded': showsEmpty.value,
-      onClick: () => { showsEmpty.value = !showsEmpty.peek(); },
-    }, icon('chevron'), h('span', null, more)));
+    firstHidden && h('button', { id: 'nav-more', class: 'nav-more', type: 'button', title: t('nav.more'), onClick: () => showEmpty(firstHidden) },
+      icon('chevron'), h('span', null, t('nav.more'))));
 }
 
 /** The links of the side bar. */
