@@ -73,7 +73,7 @@ func (p *Planner) Compare(ctx context.Context, c Comparison, q api.PreviewQuery)
 		result.Index = x
 	}
 	moment := plan.MomentAt(after.Input, result.Index, at, q.At == nil)
-	original.Still, result.Still = before.StillOf(original.Index, moment, frames), after.StillOf(result.Index, moment, frames)
+	original.Still, result.Still = plan.StillOf(before, original.Index, moment, frames), plan.StillOf(after, result.Index, moment, frames)
 	shown.At = moment.Shown(after.Input)
 
 	err = c.Original.open(ctx, p, before, original.Index, original.Still.Sample, func(path string) error {
@@ -108,7 +108,7 @@ func (p *Planner) planComparison(ctx context.Context, c Comparison) (before, aft
 	if err != nil {
 		return before, after, err
 	}
-	return plan.New(request, original).ForOriginal(), plan.AsIs(result), nil
+	return plan.ForOriginal(plan.New(request, original)), plan.AsIs(result), nil
 }
 
 // sideOf returns the side of a comparison that shows a plan, still without its files and its frame.

@@ -35,7 +35,7 @@ func (p *Planner) addPictures(ctx context.Context, to *api.Preview, original, re
 
 // addPicture makes the still of a side, without loss.
 func (p *Planner) addPicture(ctx context.Context, to *api.Picture, s encode.Side) error {
-	picture, err := p.cfg.Encoder.Picture(ctx, s, 0)
+	picture, err := encode.NewViewer(p.cfg.Encoder).Picture(ctx, s, 0)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (p *Planner) addPicture(ctx context.Context, to *api.Picture, s encode.Side
 // addThumbnail makes a small picture of the original, with only the processor time that nothing else wants.
 func (p *Planner) addThumbnail(ctx context.Context, to *api.Preview, s encode.Side) error {
 	s.Urgency, s.Threads = ffmpeg.Background, 1
-	picture, err := p.cfg.Encoder.Picture(ctx, s, thumbnailWidth)
+	picture, err := encode.NewViewer(p.cfg.Encoder).Picture(ctx, s, thumbnailWidth)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ var errSlowMotion = state.Errorf(state.Conflict, "this node needs too long for a
 func (p *Planner) addMotion(ctx context.Context, to *api.Preview, clip plan.Motion, original, result encode.Side) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, maxMotionTime, errSlowMotion)
 	defer cancel()
-	file, err := p.cfg.Encoder.Motion(ctx, clip, original, result, to.Crop)
+	file, err := encode.NewViewer(p.cfg.Encoder).Motion(ctx, clip, original, result, to.Crop)
 	if err != nil && errors.Is(context.Cause(ctx), errSlowMotion) {
 		return errSlowMotion
 	}

@@ -42,13 +42,13 @@ func (p *Planner) searchScene(ctx context.Context, item *state.Media, d *draft, 
 	var found sceneCRF
 	err := p.withSamples(ctx, item, d, to, x, []plan.Sample{{Segment: searched}}, func(t encode.Task) error {
 		t.Urgency = ffmpeg.Film
-		scene, err := p.cfg.Encoder.FindScene(ctx, t, x, searched, frame)
+		scene, err := encode.NewViewer(p.cfg.Encoder).FindScene(ctx, t, x, searched, frame)
 		if err != nil {
 			return err
 		}
 		found.frames = plan.FramesAround(scene, frame, most)
 		found.isWhole = found.frames == scene && searched == segment
-		found.crf, err = p.cfg.Encoder.SceneCRF(ctx, t, x, found.frames)
+		found.crf, err = encode.NewViewer(p.cfg.Encoder).SceneCRF(ctx, t, x, found.frames)
 		return err
 	})
 	if err == nil {

@@ -25,8 +25,8 @@ var motionArgs = []string{
 
 // Motion returns an MP4 file with the frames of two sides from their stills on, one above the other. The lower side lacks
 // the shares in crop.
-func (e *Encoder) Motion(ctx context.Context, clip plan.Motion, upper, lower Side, crop [4]float64) ([]byte, error) {
-	if err := e.runner.CheckEncoders([]string{spec.X264.Name}); err != nil {
+func (v Viewer) Motion(ctx context.Context, clip plan.Motion, upper, lower Side, crop [4]float64) ([]byte, error) {
+	if err := v.encoder.runner.CheckEncoders([]string{spec.X264.Name}); err != nil {
 		return nil, err
 	}
 	defer os.Remove(upper.halfFile())
@@ -34,24 +34,24 @@ func (e *Encoder) Motion(ctx context.Context, clip plan.Motion, upper, lower Sid
 
 	var failed [2]error
 	var both sync.WaitGroup
-	both.Go(func() { failed[0] = e.writeHalf(ctx, clip, lower, crop) })
-	failed[1] = e.writeHalf(ctx, clip, upper, [4]float64{})
+	both.Go(func() { failed[0] = v.writeHalf(ctx, clip, lower, crop) })
+	failed[1] = v.writeHalf(ctx, clip, upper, [4]float64{})
 	both.Wait()
 	if err := cmp.Or(failed[0], failed[1]); err != nil {
 		return nil, err
 	}
-	return e.stackHalves(ctx, upper, lower)
+	return v.stackHalves(ctx, upper, lower)
 }
 
 func (s Side) halfFile() string { return s.Output + ".half" }
 
 // writeHalf writes the frames of a side as they look in the clip, without loss.
-func (e *Encoder) writeHalf(ctx context.Context, clip plan.Motion, s Side, crop [4]float64) error {
-	return e.withFrames(ctx, s, clip.Frames, func(a attempt, m ffmpeg.Invocation) error {
+func (v Viewer) writeHalf(ctx context.Context, clip plan.Motion, s Side, crop [4]float64) error {
+	return v.withFrames(ctx, s, clip.Frames, func(a attempt, m ffmpeg.Invocation) error {
 		m.Output = s.halfFile()
 		m.Args = append(filteringArgs(a, m.Args, clip.HalfFilter(a.plan.Video, s.Still.Frame, crop)), ffmpeg.TimeBaseFlag, plan.MotionTimeBase,
 			"-c:v", spec.X264.Name, "-preset", "ultrafast", "-qp", "0", "-threads", strconv.Itoa(a.Threads), "-f", "mp4", "file:"+m.Output)
-		made, err := e.runner.Produce(ctx, m, nil)
+		made, err := v.encoder.runner.Produce(ctx, m, nil)
 		if err == nil && made.Frames == 0 {
 			return errUndecodable
 		}
@@ -60,14 +60,14 @@ func (e *Encoder) writeHalf(ctx context.Context, clip plan.Motion, s Side, crop 
 }
 
 // stackHalves encodes the clip from its halves.
-func (e *Encoder) stackHalves(ctx context.Context, upper, lower Side) ([]byte, error) {
-	a, err := e.begin(upper.Task)
+func (v Viewer) stackHalves(ctx context.Context, upper, lower Side) ([]byte, error) {
+	a, err := v.encoder.begin(upper.Task)
 	if err != nil {
 		return nil, err
 	}
 	defer os.Remove(a.Output)
 
-	m := e.invocation(a, nil)
+	m := v.encoder.invocation(a, nil)
 	m.Args, m.Inputs = ffmpeg.GlobalArgs(a.Threads), []string{upper.halfFile(), lower.halfFile()}
 	threads := strconv.Itoa(a.Threads)
 	for _, half := range m.Inputs {
@@ -76,7 +76,7 @@ func (e *Encoder) stackHalves(ctx context.Context, upper, lower Side) ([]byte, e
 	}
 	m.Args = slices.Concat(m.Args, []string{"-filter_complex_threads", "1", "-filter_complex", "vstack=shortest=1", ffmpeg.FPSModeFlag, "passthrough",
 		ffmpeg.TimeBaseFlag, plan.MotionTimeBase, "-threads", threads}, motionArgs, []string{"file:" + a.Output})
-	if _, err := e.runner.Produce(ctx, m, nil); err != nil {
+	if _, err := v.encoder.runner.Produce(ctx, m, nil); err != nil {
 		return nil, err
 	}
 	return os.ReadFile(a.Output)

@@ -61,8 +61,8 @@ func (e *Encoder) encodeScenes(ctx context.Context, a attempt, x media.Index, s 
 }
 
 // FindScene returns the scene that has a frame, among those into which [Encoder.Segment] would cut a segment.
-func (e *Encoder) FindScene(ctx context.Context, t Task, x media.Index, s media.Segment, frame int) (media.Segment, error) {
-	w, err := e.beginScenes(t, x)
+func (v Viewer) FindScene(ctx context.Context, t Task, x media.Index, s media.Segment, frame int) (media.Segment, error) {
+	w, err := v.beginScenes(t, x)
 	if err != nil {
 		return s, err
 	}
@@ -73,10 +73,10 @@ func (e *Encoder) FindScene(ctx context.Context, t Task, x media.Index, s media.
 }
 
 // SceneCRF returns the CRF that [Encoder.Segment] would find for a scene. It keeps no output.
-func (e *Encoder) SceneCRF(ctx context.Context, t Task, x media.Index, scene media.Segment) (float64, error) {
-	w, err := e.beginScenes(t, x)
+func (v Viewer) SceneCRF(ctx context.Context, t Task, x media.Index, scene media.Segment) (float64, error) {
+	w, err := v.beginScenes(t, x)
 	if err == nil {
-		w.whole, err = e.withBurnText(ctx, w.whole)
+		w.whole, err = v.encoder.withBurnText(ctx, w.whole)
 	}
 	if err != nil {
 		return 0, err
@@ -88,12 +88,12 @@ func (e *Encoder) SceneCRF(ctx context.Context, t Task, x media.Index, scene med
 }
 
 // beginScenes returns the work on the scenes of a task whose progress nobody follows.
-func (e *Encoder) beginScenes(t Task, x media.Index) (*sceneWork, error) {
-	a, err := e.begin(t)
+func (v Viewer) beginScenes(t Task, x media.Index) (*sceneWork, error) {
+	a, err := v.encoder.begin(t)
 	if err == nil {
-		err = e.runner.CheckEncoders(a.plan.Encoders())
+		err = v.encoder.runner.CheckEncoders(a.plan.Encoders())
 	}
-	return &sceneWork{encoder: e, whole: a, index: x, search: plan.NewSceneSearch(a.plan), progress: func(ffmpeg.Progress) {}}, err
+	return &sceneWork{encoder: v.encoder, whole: a, index: x, search: plan.NewSceneSearch(a.plan), progress: func(ffmpeg.Progress) {}}, err
 }
 
 // spent adds the cost of a run to the report.

@@ -17,6 +17,12 @@ import (
 
 var errUndecodable = &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: "This part of the video cannot be decoded."}
 
+// A Viewer makes the pictures and clips with which users compare a video before and after a conversion.
+type Viewer struct{ encoder *Encoder }
+
+// NewViewer returns a Viewer that uses the encoder.
+func NewViewer(e *Encoder) Viewer { return Viewer{e} }
+
 // A frameUse does something with the video that m.Args open. It is that of the attempt's plan.
 type frameUse func(a attempt, m ffmpeg.Invocation) error
 
@@ -32,32 +38,32 @@ type Side struct {
 }
 
 // Picture returns the still of a side. It is at most widest pixels wide, unless that is 0.
-func (e *Encoder) Picture(ctx context.Context, s Side, widest int) (picture *image.RGBA, err error) {
-	err = e.withFrames(ctx, s, 1, func(a attempt, m ffmpeg.Invocation) error {
-		picture, err = e.pickFrame(ctx, a, m, s.Still.Frame, widest)
+func (v Viewer) Picture(ctx context.Context, s Side, widest int) (picture *image.RGBA, err error) {
+	err = v.withFrames(ctx, s, 1, func(a attempt, m ffmpeg.Invocation) error {
+		picture, err = v.pickFrame(ctx, a, m, s.Still.Frame, widest)
 		return err
 	})
 	return picture, err
 }
 
 // withFrames calls use with a video that has the still of a side, and that many frames from it on.
-func (e *Encoder) withFrames(ctx context.Context, s Side, count int, use frameUse) error {
+func (v Viewer) withFrames(ctx context.Context, s Side, count int, use frameUse) error {
 	if s.Encodes {
-		return e.withResult(ctx, s.Task, s.Index, s.Still.Sample, use)
+		return v.withResult(ctx, s.Task, s.Index, s.Still.Sample, use)
 	}
-	return e.withOriginal(ctx, s.Task, s.Index, s.Still.Sample, s.Still.Frame+count, use)
+	return v.withOriginal(ctx, s.Task, s.Index, s.Still.Sample, s.Still.Frame+count, use)
 }
 
 // withOriginal calls use with the first frames of a sample, as they enter the encoder.
-func (e *Encoder) withOriginal(ctx context.Context, t Task, x media.Index, at plan.Sample, count int, use frameUse) error {
-	a, done, err := e.beginStill(ctx, t, x, at)
+func (v Viewer) withOriginal(ctx context.Context, t Task, x media.Index, at plan.Sample, count int, use frameUse) error {
+	a, done, err := v.beginStill(ctx, t, x, at)
 	defer done()
 	if err != nil {
 		return err
 	}
 	a.plan.Video, a.Bitmaps, a.BurnText = a.plan.Video.Unaltered(), "", nil
 	a.plan.Video.Encoder = ""
-	m, err := e.stillInvocation(a, x, at)
+	m, err := v.stillInvocation(a, x, at)
 	if err != nil {
 		return err
 	}
@@ -70,14 +76,14 @@ func (e *Encoder) withOriginal(ctx context.Context, t Task, x media.Index, at pl
 }
 
 // withResult encodes a sample, and calls use with it.
-func (e *Encoder) withResult(ctx context.Context, t Task, x media.Index, at plan.Sample, use frameUse) error {
-	a, done, err := e.beginStill(ctx, t, x, at)
+func (v Viewer) withResult(ctx context.Context, t Task, x media.Index, at plan.Sample, use frameUse) error {
+	a, done, err := v.beginStill(ctx, t, x, at)
 	defer done()
 	if err == nil {
-		err = e.runner.CheckEncoders(besidesCard(a.plan, a.plan.Encoders()))
+		err = v.encoder.runner.CheckEncoders(besidesCard(a.plan, a.plan.Encoders()))
 	}
 	if err == nil {
-		a, err = e.withBurnText(ctx, a)
+		a, err = v.encoder.withBurnText(ctx, a)
 	}
 	if err != nil {
 		return err
@@ -87,10 +93,10 @@ func (e *Encoder) withResult(ctx context.Context, t Task, x media.Index, at plan
 	if a.needsCard() { // it needs neither light levels nor a score
 		a.sample, a.Score, a.plan.Request.Video.Target = true, false, 0
 	}
-	err = e.onCard(ctx, a, ffmpeg.VideoSegment, func(a attempt) (err error) {
+	err = v.encoder.onCard(ctx, a, ffmpeg.VideoSegment, func(a attempt) (err error) {
 		os.RemoveAll(m.Dir)
-		if m, err = e.stillInvocation(a, x, at); err == nil {
-			_, err = e.produceSegment(ctx, a, m, nil, nil)
+		if m, err = v.stillInvocation(a, x, at); err == nil {
+			_, err = v.encoder.produceSegment(ctx, a, m, nil, nil)
 		}
 		return err
 	})
@@ -114,8 +120,8 @@ func (e *Encoder) withResult(ctx context.Context, t Task, x media.Index, at plan
 }
 
 // beginStill returns the attempt that encodes the video of a still's sample. Call done also after an error.
-func (e *Encoder) beginStill(ctx context.Context, t Task, x media.Index, at plan.Sample) (a attempt, done func(), err error) {
-	a, err = e.begin(t)
+func (v Viewer) beginStill(ctx context.Context, t Task, x media.Index, at plan.Sample) (a attempt, done func(), err error) {
+	a, err = v.encoder.begin(t)
 	done = func() { _ = errors.Join(os.Remove(a.extractFile()), os.Remove(a.Output)) }
 	if err == nil && plan.HasSegment(x, at.Segment) {
 		a, err = a.withExtract(ctx, x, at.Segment)
@@ -124,12 +130,12 @@ func (e *Encoder) beginStill(ctx context.Context, t Task, x media.Index, at plan
 }
 
 // stillInvocation returns the run that encodes the sample of a still. The caller removes its Dir.
-func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Sample) (m ffmpeg.Invocation, err error) {
+func (v Viewer) stillInvocation(a attempt, x media.Index, at plan.Sample) (m ffmpeg.Invocation, err error) {
 	var args []string
 	if plan.HasSegment(x, at.Segment) {
 		args, err = segmentArgs(a, x, at.Segment)
 	} else if err = a.validate(); err == nil {
-		a = a.onlyVideo().within(at).fromVideoStart()
+		a = fromVideoStart(a.onlyVideo().within(at))
 		args = slices.Concat(inputArgs(ffmpeg.GlobalArgs(a.Threads), a), videoStreamArgs(a),
 			[]string{"-an", "-sn", "-dn", "-map_chapters", "-1", "-threads", a.segmentThreads()}, boundArgs(a))
 		if a.plan.Video.FPS != 0 { // a late first frame is repeated, so a frame's number tells its time
@@ -140,7 +146,7 @@ func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Sample) (m f
 	if err != nil {
 		return m, err
 	}
-	m = e.encoding(a, args)
+	m = v.encoder.encoding(a, args)
 	if m.Dir, err = makeWorkDir(a); err == nil && a.plan.Video.Color().HDR() {
 		if err = tonemap.WriteTable(m.Dir, a.plan.Video.Color()); err != nil {
 			err = errors.Join(err, os.RemoveAll(m.Dir))
@@ -151,7 +157,7 @@ func (e *Encoder) stillInvocation(a attempt, x media.Index, at plan.Sample) (m f
 
 // fromVideoStart returns the attempt with its range counted as FFmpeg does if it reads only the video of an MPEG stream,
 // without seeking: from the first frame, instead of the start of the file.
-func (a attempt) fromVideoStart() attempt {
+func fromVideoStart(a attempt) attempt {
 	if a.Info.Container.IsMPEG() && a.roughStart == 0 {
 		late := a.plan.Video.Source.Start - a.Info.StartTime()
 		a.plan.From = max(0, ffmpeg.Micro(a.plan.From-late))
@@ -160,14 +166,14 @@ func (a attempt) fromVideoStart() attempt {
 }
 
 // pickFrame returns a frame of the video that m.Args open, or its last one if it is shorter.
-func (e *Encoder) pickFrame(ctx context.Context, a attempt, m ffmpeg.Invocation, frame, widest int) (*image.RGBA, error) {
+func (v Viewer) pickFrame(ctx context.Context, a attempt, m ffmpeg.Invocation, frame, widest int) (*image.RGBA, error) {
 	w, h := a.plan.Video.ScreenSize()
 	if widest != 0 && w > widest {
 		w, h = widest, max(1, h*widest/w)
 	}
 	filter := fmt.Sprintf(`settb=1/25,setpts=N,tpad=stop=%d:stop_mode=clone,select=eq(n\,%[1]d),%s`, frame, a.plan.Video.ScreenFilter(w, h))
 	m.Args = append(filteringArgs(a, m.Args, filter), "-c:v", "rawvideo", "-f", "rawvideo", "file:"+a.Output)
-	if _, err := e.runner.Produce(ctx, m, nil); err != nil {
+	if _, err := v.encoder.runner.Produce(ctx, m, nil); err != nil {
 		return nil, err
 	}
 	pixels, err := os.ReadFile(a.Output)

@@ -21,7 +21,7 @@ func AsIs(video media.Info) Plan {
 }
 
 // ForOriginal returns the plan whose frames are those that a conversion gave to its encoder, at the same times.
-func (p Plan) ForOriginal() Plan {
+func ForOriginal(p Plan) Plan {
 	if !p.EncodesVideo() {
 		return AsIs(p.Input)
 	}
@@ -61,12 +61,12 @@ func MomentAt(result media.Info, x media.Index, at float64, nearKeyframe bool) M
 	return Moment{float64(x.Micros(0)) / 1e6, float64(x.Micros(number)-x.Micros(0)) / 1e6}
 }
 
-// StillOf returns the still from which the plan has made a moment of its result, and that many frames in all. x comes from
+// StillOf returns the still from which a plan has made a moment of its result, and that many frames in all. x comes from
 // [Sampler.Cuttable]. It is pure.
-func (p Plan) StillOf(x media.Index, m Moment, frames int) Still {
+func StillOf(p Plan, x media.Index, m Moment, frames int) Still {
 	switch t := p.Timeline(x); {
 	case t.From >= t.To:
-		return p.stillByTime(m, frames)
+		return stillByTime(p, m, frames)
 	case p.Video.FPS != 0:
 		return t.stillAtRate(m, frames)
 	default:
@@ -74,7 +74,7 @@ func (p Plan) StillOf(x media.Index, m Moment, frames int) Still {
 	}
 }
 
-// nearestStill is [Plan.StillOf] if each frame of the input has become one of the result.
+// nearestStill is [StillOf] if each frame of the input has become one of the result.
 func (t Timeline) nearestStill(m Moment, frames int) Still {
 	x := t.Index
 	at := x.Micros(t.From) + ffmpeg.Micros(m.Offset)
@@ -82,9 +82,9 @@ func (t Timeline) nearestStill(m Moment, frames int) Still {
 	return Still{Sample: Sample{Segment: media.Segment{From: frame, To: min(frame+frames, t.To)}}}
 }
 
-// stillAtRate is [Plan.StillOf] for a new frame rate, at which each frame of the result is one tick of the encoder.
+// stillAtRate is [StillOf] for a new frame rate, at which each frame of the result is one tick of the encoder.
 func (t Timeline) stillAtRate(m Moment, frames int) Still {
-	first := t.Skip + t.plan.firstTick(m, t.Leaving(t.From)-t.Skip)
+	first := t.Skip + firstTick(t.plan, m, t.Leaving(t.From)-t.Skip)
 	tick := first + int64(math.Round(m.Offset/t.Base.Float()))
 	after := func(tick int64) int {
 		return t.From + sort.Search(t.To-t.From, func(i int) bool { return t.Leaving(t.From+i) > tick })
@@ -97,7 +97,7 @@ func (t Timeline) stillAtRate(m Moment, frames int) Still {
 }
 
 // firstTick returns the tick of a result's first frame at a new frame rate. usual is that of the first frame of the input.
-func (p Plan) firstTick(m Moment, usual int64) int64 {
+func firstTick(p Plan, m Moment, usual int64) int64 {
 	startsAtZero := m.First*p.Video.FPS < 0.5 // some containers repeat a late first frame
 	if startsAtZero || (p.Video.Fields().undoesTelecine() && usual < 4) {
 		return 0
@@ -105,8 +105,8 @@ func (p Plan) firstTick(m Moment, usual int64) int64 {
 	return usual
 }
 
-// stillByTime is [Plan.StillOf] without an index. FFmpeg seeks, and takes the first frame after that time.
-func (p Plan) stillByTime(m Moment, frames int) Still {
+// stillByTime is [StillOf] without an index. FFmpeg seeks, and takes the first frame after that time.
+func stillByTime(p Plan, m Moment, frames int) Still {
 	source := p.Video.Source
 	interval := 1 / cmp.Or(source.FPS, media.DefaultFPS)
 	first := source.Start - p.Input.StartTime() - p.From // in the output
@@ -121,18 +121,18 @@ func (p Plan) stillByTime(m Moment, frames int) Still {
 	if p.Video.FPS == 0 {
 		lead = min(lead, int(m.Offset/interval+0.5))
 		start := max(0, first+m.Offset-(float64(lead)+0.4)*interval)
-		return Still{Sample: p.sampleFrom(start, float64(lead+frames+2)*interval), Frame: lead}
+		return Still{Sample: sampleFrom(p, start, float64(lead+frames+2)*interval), Frame: lead}
 	}
 
 	const cycle = 4 // frames that undoing telecine makes together
 	fps := p.Video.TimeBase(media.Index{}).Inverse().Float()
-	tick := int(p.firstTick(m, int64(math.Round(first*fps)))) + int(math.Round(m.Offset*fps))
+	tick := int(firstTick(p, m, int64(math.Round(first*fps)))) + int(math.Round(m.Offset*fps))
 	from := max(0, tick-lead) / cycle * cycle
-	return Still{Sample: p.sampleFrom(float64(from)/fps, float64(tick-from+frames+2*cycle)/fps), Frame: tick - from}
+	return Still{Sample: sampleFrom(p, float64(from)/fps, float64(tick-from+frames+2*cycle)/fps), Frame: tick - from}
 }
 
 // sampleFrom returns a range of the output that ends with it at the latest.
-func (p Plan) sampleFrom(start, seconds float64) Sample {
+func sampleFrom(p Plan, start, seconds float64) Sample {
 	if p.To != 0 {
 		seconds = min(seconds, p.To-p.From-start)
 	}
