@@ -99,8 +99,8 @@ var parts = []part{
 		"a large HEVC film, from the press until picture and sound are there, on an idle and on a busy mesh of three (its first run makes the film)",
 		true, 40 * time.Minute, play,
 	},
-	{"space", "the view Save space with 20,000 videos, which page measures too (needs Chromium)", true, 10 * time.Minute, spacePart},
-	{"page", "the Convert view, Save space, and a library of 10,000 songs during uploads, in a browser (needs Chromium and opencv-doc)", true, 20 * time.Minute, pagePart},
+	{"space", "the view Save space with 20,000 videos, which page measures too (needs Linux and Chromium)", true, 10 * time.Minute, spacePart},
+	{"page", "the Convert view, Save space, and a library of 10,000 songs during uploads, in a browser (needs Linux, Chromium and opencv-doc)", true, 20 * time.Minute, pagePart},
 	{
 		"state",
 		"a million items and finished jobs: start, lists, searches, and writes while a snapshot is written (some minutes, 10 GB of memory)",

@@ -39,6 +39,9 @@ func spacePart(ctx context.Context, s settings, out *report) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
+	if err := untilIdle(ctx, m.PID(0)); err != nil { // it first sorts the videos into films and series
+		return err
+	}
 	page, err := browser.Open(ctx, m.URL(0), stateUser, statePassword, 1440, 900)
 	if err != nil {
 		return err
@@ -50,7 +53,8 @@ func spacePart(ctx context.Context, s settings, out *report) (err error) {
 		if err := page.Do(chromedp.Navigate(m.URL(0) + "/app/conversions")); err != nil {
 			return err
 		}
-		if err := page.Until(`document.querySelector('#nav a[href="/app/space"]') !== null`); err != nil {
+		// Until the page has loaded what all views need.
+		if err := page.Until(`document.querySelector('#nav a[href="/app/space"]') !== null && performance.now() > 2000`); err != nil {
 			return err
 		}
 		one, err := browser.Tell[float64](page, openSpaceView)
