@@ -41,7 +41,7 @@ var mayImport = map[string][]string{
 	"node/rules": {"node/convert/worker", "node/probe", "cluster/state", "node/library", "node/convert", "node/pipeline", "node/originals",
 		"node/convert/note", "node/convert/plan", "node/convert/replace", "node/convert/proof",
 		"node/convert/spec", "node/convert/visual", "node/media"}, // to judge replacements
-	"node/space": {"cluster/state", "httpapi/api", "node/library", "node/rules",
+	"node/space": {"cluster/state", "httpapi/api", "node/library", "node/media", "node/rules",
 		"node/convert/replace", "node/folders", "node/originals"}, // for their reasons
 	"node/webhooks":     {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
 	"httpapi/webhooks":  withRoutes("node/webhooks"),                       // for which addresses are allowed

@@ -1,9 +1,6 @@
 package space
 
 import (
-	"cmp"
-	"math"
-
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/convert/replace"
@@ -43,7 +40,8 @@ func newGuesser() guesser {
 }
 
 func (g guesser) of(m *state.Media, film state.Stream, preset *state.Preset) guess {
-	kind := videoKind{preset, rules.ReplacingFormat(*preset, m), m.Content.Container, modelTrack(film)}
+	model, scale := modelVideo(film)
+	kind := videoKind{preset, rules.ReplacingFormat(*preset, m), m.Content.Container, model}
 	video, known := g.videos[kind]
 	if !known {
 		video = kind.rate()
@@ -53,7 +51,7 @@ func (g guesser) of(m *state.Media, film state.Stream, preset *state.Preset) gue
 		return guess{objection: video.objection}
 	}
 
-	perSecond := video.bytes
+	perSecond := scale * video.bytes
 	for track := range m.Content.Streams.All() {
 		if track.Type == "audio" {
 			perSecond += g.rateOfSound(kind, track)
@@ -70,8 +68,18 @@ func (g guesser) of(m *state.Media, film state.Stream, preset *state.Preset) gue
 func modelTrack(s state.Stream) state.Stream {
 	s.Index, s.BitRate, s.Start, s.Duration = 0, 0, 0, 0
 	s.Language, s.Title, s.Default = "", "", true
-	s.FPS = cmp.Or(math.Round(s.FPS), s.FPS) // each video of a phone has its own
 	return s
+}
+
+// modelVideo is like modelTrack, with a usual frame size and rate. scale is how many times as many pixels the real track has in a second.
+func modelVideo(s state.Stream) (model state.Stream, scale float64) {
+	const width, height, fps, block = 1280, 720, 25, 4
+	model = modelTrack(s)
+	if s.Width == 0 || s.Height == 0 || s.FPS == 0 {
+		return model, 1
+	}
+	model.Width, model.Height, model.FPS = width+s.Width%block, height+s.Height%block, fps // an odd size may need a filter
+	return model, float64(s.Width*s.Height) * s.FPS / float64(model.Width*model.Height*fps)
 }
 
 // rate plans a file with the video track and some others.

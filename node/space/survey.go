@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
+	"malla/node/media"
 )
 
 // A survey collects the videos of a folder and its subfolders.
@@ -124,8 +125,8 @@ func (s *survey) ruleFor(m *state.Media, covering []*rule) (found *rule, isDue b
 }
 
 func videoTrack(m *state.Media) state.Stream {
-	for track := range library.Tracks(m) {
-		if track.Type == "video" {
+	for track := range m.Content.Streams.All() {
+		if track.Type == "video" && media.DecodeTraits(track.Traits).Unused == "" {
 			return track
 		}
 	}
