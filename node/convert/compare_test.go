@@ -129,11 +129,10 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 }
 
 func TestPreviewInMotionHasTheSameFramesInBothHalves(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	r, _ := newSampleRig(t)
 	item := r.add(t, "film.mkv", "-f", "lavfi", "-i", numbered, "-g", "40")
-	all := map[string]int{`{"crop": "12:24:0:0"}`: 100, `{}`: 100, `{"fps": 10}`: 101}
-	for options, first := range suite.Size(map[string]int{`{"fps": 10}`: 101}, all) {
+	for options, first := range map[string]int{`{"crop": "12:24:0:0"}`: 100, `{}`: 100, `{"fps": 10}`: 101} {
 		ask := state.Conversion{Format: "mp4", Options: []byte(options)}
 		got, err := r.Preview(t.Context(), item, ask, api.PreviewQuery{At: new(4.0), Motion: true})
 		if err != nil || got.Original.Data != nil || got.Motion.Type != "video/mp4" {
