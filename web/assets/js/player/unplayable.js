@@ -14,7 +14,7 @@ import { isShown } from './videoplayer.js';
 let item = /** @type {import('./queue.js').Item | null} */ (null); // what the dialog is about
 
 const dialog = /** @type {HTMLDialogElement} */ (byId('unplayable-dialog'));
-byId('unplayable-convert').addEventListener('click', () => { dialog.close(); if (item) openConvert([item]); });
+byId('unplayable-convert').addEventListener('click', () => { dialog.close(); if (item) openConvert([item], item.kind === 'video' ? 'web' : ''); });
 byId('unplayable-download').addEventListener('click', () => { dialog.close(); if (item) download(item); });
 
 failed.on((/** @type {import('./queue.js').Entry} */ entry, /** @type {string} */ why, /** @type {boolean} */ chosen) => {
