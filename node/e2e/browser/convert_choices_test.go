@@ -19,8 +19,9 @@ const cue = "1\n00:00:00,500 --> 00:00:01,500\nHola\n"
 func trilingual(t *testing.T) []byte {
 	t.Helper()
 	args := []string{"-f", "lavfi", "-i", "testsrc2=s=160x96:r=10:d=2", "-f", "lavfi", "-i", "sine=r=32000:d=2", "-i", nodetest.File(t, "cue.srt", []byte(cue))}
-	args = append(args, strings.Fields(`-map 0 -map 1 -map 1 -map 1 -map 2 -map 2 -pix_fmt yuv420p -preset ultrafast -crf 10 -c:a ac3 -ac:a:0 6 -b:a 64k -c:s srt
-		-metadata:s:a:0 language=eng -metadata:s:a:1 language=spa -metadata:s:a:2 language=ger -metadata:s:s:0 language=eng -metadata:s:s:1 language=spa`)...)
+	args = append(args, strings.Fields(`-map 0 -map 1 -map 1 -map 1 -map 2 -map 2 -pix_fmt yuv420p -preset ultrafast -crf 10
+		-c:a ac3 -ac:a:0 6 -b:a 64k -c:s srt -metadata:s:a:0 language=eng -metadata:s:a:1 language=spa -metadata:s:a:2 language=ger
+		-metadata:s:s:0 language=eng -metadata:s:s:1 language=spa`)...)
 	return e2e.Encode(t, "film.mkv", args...)
 }
 
@@ -103,9 +104,11 @@ func TestConvertViewOffersOnlySettingsThatWork(t *testing.T) {
 func TestConvertDialogShowsWhatABatchLoses(t *testing.T) {
 	suite.Long(t)
 	_, page, _ := signedIn(t)
-	do(t, page, "add two films to the library", chooseFiles(nodetest.File(t, "one.mkv", trilingual(t)), nodetest.File(t, "two.mp4", e2e.Generated(t, "film.mp4"))),
+	do(t, page, "add two films to the library",
+		chooseFiles(nodetest.File(t, "one.mkv", trilingual(t)), nodetest.File(t, "two.mp4", e2e.Generated(t, "film.mp4"))),
 		visible(in("one.mkv", "more")), visible(in("two.mp4", "more")))
-	do(t, page, "choose a format without subtitles", click("#select-all"), click("#selection-convert"), present(offered("avi")), setValue("#convert-format", "avi"))
+	do(t, page, "choose a format without subtitles", click("#select-all"), click("#selection-convert"),
+		present(offered("avi")), setValue("#convert-format", "avi"))
 	mentions(t, page, "#convert-notes", "1 file: 2 subtitle tracks were left out")
 	do(t, page, "look at the drop zone", click("#convert-dialog [data-close]"), to("conversions"))
 	mentions(t, page, "#tray", "their results are saved to your library")

@@ -30,7 +30,8 @@ func TestExternalSubtitlesAreAddedOrReported(t *testing.T) {
 	queued, err := ana.Convert(t.Context(), api.ConvertRequest{InputFile: film.ID, OutputFormat: "mkv", ExternalSubtitles: true})
 	job := jobCompletes(t, ana, queued, err)
 	result := nodetest.File(t, "result.mkv", e2e.Content(t, ana, job.OutputID))
-	text, err := exec.CommandContext(t.Context(), ffmpegtest.Installed(t).FFmpeg, "-v", "error", "-i", result, "-map", "0:s:m:language:spa", "-f", "srt", "-").Output()
+	text, err := exec.CommandContext(t.Context(), ffmpegtest.Installed(t).FFmpeg, "-v", "error", "-i", result,
+		"-map", "0:s:m:language:spa", "-f", "srt", "-").Output()
 	if err != nil || !strings.Contains(string(text), "Hola") {
 		t.Errorf("the result has the Spanish subtitles %q, %v", text, err)
 	}

@@ -51,7 +51,8 @@ export function CodecField({ form, option }) {
     video_codec: next === option.default ? '' : next,
     ...(crf && scales[value] && scales[next] && { crf: sameQuality(Number(crf), scales[value], scales[next]) }),
   });
-  const textOf = (/** @type {string} */ name) => [option.labels?.[name] ?? (name === 'copy' && t('tracks.copy')), has('codec.' + name) && t('codec.' + name)].filter(Boolean).join(' – ') || name;
+  const textOf = (/** @type {string} */ name) =>
+    [option.labels?.[name] ?? (name === 'copy' && t('tracks.copy')), has('codec.' + name) && t('codec.' + name)].filter(Boolean).join(' – ') || name;
   const choices = [...new Set([...(option.values ?? []).filter((name) => draft.offers('video_codec', name)), value])];
   return h('div', { class: 'field' }, h('label', { for: 'convert-option-video_codec' }, t('convert.codec')),
     h('select', {

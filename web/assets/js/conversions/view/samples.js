@@ -50,6 +50,9 @@ const typing = 200; // ms without a change until the node is asked
 /** Options that do not change the picture at a position. */
 const isBesidePicture = /^(audio|subtitle|channels$|sample_rate$|bit_depth$|loudness$|bitrate$|camera_data$)/;
 
+/** Whether the picture needs the CRF that the estimate finds. That of one scene is found with the picture. @param {Plan | null} plan */
+const needsEstimate = (plan) => Boolean(plan?.finds_crf) && plan?.options.per_scene !== 'true';
+
 export class Samples {
   /** The last plan that was accepted. */
   plan = signal(/** @type {Plan | null} */ (null));
@@ -89,7 +92,8 @@ export class Samples {
 
   /** What the pictures show. */
   #compared() {
-    const { output_format: format = '', options = {}, finds_crf: findsCRF } = this.plan.value ?? {};
+    const { output_format: format = '', options = {} } = this.plan.value ?? {};
+    const findsCRF = needsEstimate(this.plan.value);
     if (!this.isPlanned.value || (findsCRF && !this.#crf.value)) return null;
     const shown = Object.fromEntries(Object.entries(options).filter(([name]) => !isBesidePicture.test(name) || 'size_mb' in options));
     for (const end of ['from', 'to']) if (end in shown && !('size_mb' in options)) Object.assign(shown, { from: undefined, to: undefined, copy: 'never' });
@@ -110,7 +114,7 @@ export class Samples {
 
     // The estimate would take processors from the picture, so it waits for that, unless the picture needs its CRF.
     const releasing = effect(() => {
-      if (this.isPlanned.value && (isShown.value || failure.value || this.plan.value?.finds_crf)) this.#pictured.value = this.#planned.value;
+      if (this.isPlanned.value && (isShown.value || failure.value || needsEstimate(this.plan.value))) this.#pictured.value = this.#planned.value;
     });
     const planned = () => {
       const { output_format: format = '', options } = this.plan.value ?? {};
@@ -119,7 +123,7 @@ export class Samples {
     const forgetting = effect(() => { if (!this.isPlanned.value) [this.estimate.value, this.estimateFailure.value, this.#crf.value] = [null, '', 0]; });
     const estimating = whenever(planned, (request, cancelled) => this.#refine(request, cancelled), (error) => {
       this.estimateFailure.value = refusalOf(error).text;
-      if (this.plan.peek()?.finds_crf) failure.value = this.estimateFailure.value;
+      if (needsEstimate(this.plan.peek())) failure.value = this.estimateFailure.value;
     });
     return () => [planning, previewing, releasing, forgetting, estimating].forEach((stop) => stop());
   }
