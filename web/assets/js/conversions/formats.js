@@ -80,3 +80,12 @@ export function choicesOf({ type, values, min = 0, max = Infinity, default: usua
   if (type === 'bitrate') all.sort((a, b) => bits(a) - bits(b));
   return usual ? all : ['', ...all];
 }
+
+/** @type {Record<string, string>} */
+const codecNames = {
+  h264: 'H.264', mpeg2video: 'MPEG-2', mpeg4: 'MPEG-4', ac3: 'AC-3', eac3: 'E-AC-3', truehd: 'TrueHD', opus: 'Opus', vorbis: 'Vorbis', prores: 'ProRes',
+  subrip: 'SRT', mov_text: 'MP4 Text', webvtt: 'WebVTT', hdmv_pgs_subtitle: 'PGS', dvd_subtitle: 'VobSub', dvb_subtitle: 'DVB',
+};
+
+/** The usual spelling of FFmpeg's name for a codec. @param {string} codec */
+export const codecText = (codec) => codecNames[codec] ?? codec.replace(/^(pcm)_.*/, '$1').toUpperCase();

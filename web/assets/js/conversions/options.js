@@ -6,8 +6,9 @@
 import { h } from '../../vendor/preact/preact.js';
 import { Button } from '../ui/components.js';
 import { listed } from '../format.js';
-import { choicesOf, formatText, known, optionAbout, optionHint, optionText, valueMeaning } from './formats.js';
+import { choicesOf, codecText, formatText, known, optionAbout, optionHint, optionText, valueMeaning } from './formats.js';
 import { currentLanguage, t } from '../i18n.js';
+import { parseTracks, settingText } from './tracklist.js';
 
 /** @typedef {import('./formats.js').Option} Option */
 /** @typedef {import('../ui/components.js').Children} Children */
@@ -36,16 +37,32 @@ export function languageText(code) {
   }
 }
 
-/** Formats an option's value for display. @param {string} name @param {unknown} value */
+/** A list of tracks in words. @param {string} list */
+const tracksInWords = (list) => parseTracks(list).map(({ source, settings }) => {
+  const said = Object.entries(settings).map(([name, value]) => (name === 'codec' ? valueText('audio_codec', value) : settingText(name, value)));
+  const name = /^[a-z]{2,3}$/.test(source) ? languageText(source) || source : source;
+  return said.length ? `${name} (${said.join(', ')})` : name;
+}).join(', ');
+
+/** Formats an option's value for display. @type {(name: string, value: unknown) => string} */
 export function valueText(name, value) {
   const text = String(value);
-  if (name.endsWith('_languages') && text === 'none') return t('convert.notSet');
-  if (name === 'burn_subtitles' && text === 'forced') return t('tracks.forcedOnly');
-  const namesLanguages = /_languages$|^burn_subtitles$/.test(name) && /^[a-z]{2,3}(,[a-z]{2,3})*$/.test(text);
-  if (namesLanguages) return text.split(',').map((code) => languageText(code) || code).join(', ');
-  const codec = name === 'video_codec' && known.value.formats.flatMap(({ codecs = [] }) => codecs).find((one) => one.name === text);
-  if (codec && text !== 'copy') return codec.label;
-  return valueMeaning(name, text) || (/bitrate$/.test(name) ? `${text.replace(/k$/i, '')} kbit/s` : text);
+  const { type, unit } = optionAbout(name) ?? {};
+  const meaning = valueMeaning(name, text);
+  if (meaning) return meaning;
+  if (type === 'switch') return t(text === 'true' ? 'convert.on' : 'convert.off');
+  if (type === 'list') return tracksInWords(text);
+  if (type === 'bitrate') return `${text.replace(/k$/i, '')} kbit/s`;
+  if (name.endsWith('_codec')) return known.value.formats.flatMap(({ codecs = [] }) => codecs).find((one) => one.name === text)?.label ?? codecText(text);
+  if (name.endsWith('_languages') || name === 'burn_subtitles') return languagesInWords(text);
+  return unit ? `${text} ${unit}` : text;
+}
+
+/** @param {string} text */
+function languagesInWords(text) {
+  if (text === 'none') return t('convert.notSet');
+  if (text === 'forced') return t('tracks.forcedOnly');
+  return /^[a-z]{2,3}(,[a-z]{2,3})*$/.test(text) ? text.split(',').map((code) => languageText(code) || code).join(', ') : text;
 }
 
 /** A slider whose right end is better. @param {{option: Option, value: string, set: (value: string) => void, text?: string} & Record<string, unknown>} props */

@@ -9,9 +9,12 @@ export const parseTracks = (text = '') => text.split(';').filter((entry) => entr
   return { source, settings: Object.fromEntries(settings.filter(Boolean).map((setting) => [...setting.split('='), 'true'])) };
 });
 
+/** @type {(name: string, value: string) => string} */
+export const settingText = (name, value) => (value === 'true' ? name : `${name}=${value}`);
+
 /** @param {Entry[]} entries */
 export const tracksText = (entries) => entries.map(({ source, settings }) => {
-  const words = Object.entries(settings).filter(([, value]) => value).map(([name, value]) => (value === 'true' ? name : `${name}=${value}`));
+  const words = Object.entries(settings).filter(([, value]) => value).map(([name, value]) => settingText(name, value));
   return words.length ? `${source}:${words.join(',')}` : source;
 }).join(';');
 

@@ -19,10 +19,17 @@ const sizeText = (size) => bytes(Number(size.toPrecision(2)));
 /** @param {number} seconds */
 const timeText = (seconds) => (seconds < 60 ? span(Math.ceil(seconds)) : minutes(seconds));
 
+/** Whether one figure does for a range. @type {(range: number[] | undefined, text: (n: number) => string) => boolean} */
+const isSure = ([low, high] = [0, 0], text) => high <= sure * low || text(low) === text(high);
+
 /** @type {(likely: number, range: number[] | undefined, text: (n: number) => string) => string} */
-function rangeText(likely, [low, high] = [likely, likely], text) {
-  const isSure = high <= sure * low || text(low) === text(high);
-  return isSure ? t('estimate.about', { value: text(likely) }) : t('estimate.range', { low: text(low), high: text(high) });
+const rangeText = (likely, range = [0, 0], text) =>
+  (isSure(range, text) ? t('estimate.about', { value: text(likely) }) : t('estimate.range', { low: text(range[0]), high: text(range[1]) }));
+
+/** @param {Answer} estimate @param {number} saved percent */
+function sizeAndChange({ expected, size_range_bytes: range }, saved) {
+  const [size, change] = [rangeText(expected.size_bytes, range, sizeText), changeText(saved)];
+  return isSure(range, sizeText) ? `${size}, ${change}` : t('estimate.likely', { size, change });
 }
 
 /** @param {Answer} estimate */
@@ -39,9 +46,7 @@ export function Estimate({ order, samples: { plan, estimate: { value: estimate }
   const before = plan.value?.input_size_bytes ?? 0;
   const saved = estimate && before ? 100 - (100 * estimate.expected.size_bytes) / before : 0;
   const grows = saved <= -0.5;
-  const after = estimate
-    ? `${rangeText(estimate.expected.size_bytes, estimate.size_range_bytes, sizeText)}, ${changeText(saved)}`
-    : t(state === 'failed' ? 'estimate.none' : 'estimate.waiting');
+  const after = estimate ? sizeAndChange(estimate, saved) : t(state === 'failed' ? 'estimate.none' : 'estimate.waiting');
   return h('div', { id: 'convert-estimate', class: 'convert-estimate', 'data-state': state, 'data-grows': grows },
     h('div', { role: 'status', 'aria-busy': state === 'refining' },
       h('strong', null, plan.value ? `${bytes(before)} → ${after}` : state === 'waiting' && after),

@@ -7,6 +7,7 @@
 import { h } from '../../../vendor/preact/preact.js';
 import { Button, icon, Select } from '../../ui/components.js';
 import { decimal } from '../../format.js';
+import { codecText } from '../formats.js';
 import { has, t } from '../../i18n.js';
 import { attributesOf, languageText, OptionField } from '../options.js';
 import { addSubtitles, removeSubtitles, subtitlesOf, subtitleTypes } from '../subtitlefiles.js';
@@ -14,15 +15,6 @@ import { isByNumber, mainOf, parseTracks, tracksText } from '../tracklist.js';
 
 /** @typedef {import('./samples.js').Track} Track */
 /** @typedef {import('../options.js').Form} Form */
-
-/** @type {Record<string, string>} */
-const codecs = {
-  h264: 'H.264', mpeg2video: 'MPEG-2', mpeg4: 'MPEG-4', ac3: 'AC-3', eac3: 'E-AC-3', truehd: 'TrueHD', opus: 'Opus', vorbis: 'Vorbis', prores: 'ProRes',
-  subrip: 'SRT', mov_text: 'MP4 Text', webvtt: 'WebVTT', hdmv_pgs_subtitle: 'PGS', dvd_subtitle: 'VobSub', dvb_subtitle: 'DVB',
-};
-
-/** @param {string} codec */
-const codecText = (codec) => codecs[codec] ?? codec.replace(/^(pcm)_.*/, '$1').toUpperCase();
 
 /** @param {import('./samples.js').TrackFormat} format */
 const formatOf = ({ codec = '', width, height, fps, channels = 0 }) => [
