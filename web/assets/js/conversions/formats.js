@@ -11,7 +11,7 @@ import { fieldLabels } from '../nodetext.js';
 /** @typedef {{name: string, kind: string, text?: string, options: Option[], codecs?: {name: string, label: string, options: Option[]}[]}} Format */
 /** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text?: string, label?: string, source?: string}} Purpose */
 /**
- * @typedef {{name: string, label: string, group?: string, conflicts?: string[], hint?: string, unit?: string, example?: string,
+ * @typedef {{name: string, label: string, type?: string, group?: string, conflicts?: string[], hint?: string, unit?: string, example?: string,
  *   meaning?: Record<string, string>}} OptionText
  */
 /** @typedef {{formats: Format[], purposes: Purpose[], extensions: string[], options: OptionText[]}} Conversions */
