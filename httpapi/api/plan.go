@@ -31,7 +31,7 @@ type PlannedTrack struct {
 	Number     int         `json:"number,omitzero"` // of an audio or subtitle track, for the options audio, subtitle and burn_subtitles
 	Default    bool        `json:"default,omitempty"`
 	Forced     bool        `json:"forced,omitempty"`
-	FromFile   bool        `json:"from_file,omitempty"` // it comes from a subtitle file
+	File       string      `json:"file,omitempty"` // the name of the subtitle file that it comes from
 	Language   string      `json:"language,omitempty"`
 	Title      string      `json:"title,omitempty"`
 	Source     TrackFormat `json:"source"`

@@ -66,6 +66,9 @@ type SpaceReport struct {
 	Folder string `json:"folder"`         // its path; / is the whole library
 	Rule   *Rule  `json:"rule,omitempty"` // that replaces the videos of this folder, or of one above it
 
+	RulesBelow  []FolderRule `json:"rules_below,omitempty"` // the subfolders that have a replacing rule of their own
+	WithoutRule int          `json:"without_rule"`          // waiting videos that no rule takes
+
 	Videos    int          `json:"videos"`
 	Bytes     int64        `json:"size_bytes"`
 	Expected  int64        `json:"expected_size_bytes"` // when all videos have had their turn
@@ -79,6 +82,12 @@ type SpaceReport struct {
 
 	Files []SpaceFile `json:"files"`          // those that are being converted, then the largest savings, then the largest files
 	Next  string      `json:"next,omitempty"` // the cursor for the next page
+}
+
+// FolderRule says that a rule replaces the videos of a folder.
+type FolderRule struct {
+	Folder string `json:"folder"`
+	Paused bool   `json:"paused,omitempty"` // and so are the rules of all folders above
 }
 
 // SpaceCounts has the number of videos in each state.
@@ -129,6 +138,7 @@ type SpaceFile struct {
 	UndoUntil time.Time `json:"undo_until,omitzero"`          // missing if its original is gone, or no rule has replaced it
 
 	CheckedAt time.Time `json:"checked_at,omitzero"`         // by POST /check with remember
+	Damaged   bool      `json:"damaged,omitempty"`           // by that check, whatever the state is
 	DamageAt  *float64  `json:"damage_at_seconds,omitempty"` // of the first damage, if that is known
 }
 

@@ -152,6 +152,9 @@ func checkMayRemember(c endpoint.Request, item *state.Media) error {
 }
 
 func (s *Server) remember(c endpoint.Request, item *state.Media, result api.CheckResult) error {
+	if result.Status == api.FileUnsupported { // nothing is known
+		return nil
+	}
 	check := state.FileCheck{Media: item.ID, Blob: item.Content.Blob.Ref, Damaged: result.IsDamaged(), At: s.Now().UTC()}
 	if len(result.Damage) > 0 {
 		check.DamageAt = &result.Damage[0].From

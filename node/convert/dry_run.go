@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/convert/plan"
+	"malla/node/media"
 )
 
 // DryRun returns what [Planner.Convert] would do, or its error, without adding a job. It may record the item's index.
@@ -21,7 +22,11 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 	shown := api.ConversionPlan{OutputFormat: d.plan.Format.Name, Whole: d.whole, InputSize: item.Size(), InputSeconds: d.plan.Input.Duration}
 	shown.FindsCRF = d.plan.EncodesVideo() && d.plan.FindsCRF()
 	for _, track := range d.plan.Tracks {
-		shown.Tracks = append(shown.Tracks, shownTrack(d.plan, track))
+		one := shownTrack(d.plan, track)
+		if track.IsFile() {
+			one.File = d.subtitles.names[track.Index-media.FirstFileTrack]
+		}
+		shown.Tracks = append(shown.Tracks, one)
 	}
 	for _, n := range append(d.notes, d.plan.ChannelNotes()...) {
 		shown.Notes = append(shown.Notes, api.JobNote(n))
@@ -90,7 +95,7 @@ func (p *Planner) fitMesh(item state.Media, d *draft) error {
 
 func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 	shown := api.PlannedTrack{
-		Type: t.Kind(), Number: plan.TrackNumber(p.Input, t), Default: t.Default, Forced: t.Forced, FromFile: t.IsFile(),
+		Type: t.Kind(), Number: plan.TrackNumber(p.Input, t), Default: t.Default, Forced: t.Forced,
 		Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
 		Action: string(t.Action), Reason: t.Reason.Code, ReasonText: t.Reason.Text,
 	}

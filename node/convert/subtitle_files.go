@@ -26,6 +26,7 @@ import (
 // subtitleFiles holds such tracks.
 type subtitleFiles struct {
 	tracks  []media.Stream
+	names   []string // of their files
 	texts   []byte
 	leftOut int // external files that cannot be used
 }
@@ -52,7 +53,7 @@ func readSubtitleFiles(item state.Media, ask state.Conversion) (s subtitleFiles,
 			return s, state.InvalidField("subtitles", "cannot use %q: %v", media.Text(name).Line(media.MaxTitleBytes), err)
 		default:
 			track.Index = media.FirstFileTrack + len(texts)
-			s.tracks, texts = append(s.tracks, track), append(texts, text)
+			s.tracks, s.names, texts = append(s.tracks, track), append(s.names, name), append(texts, text)
 		}
 	}
 	if texts != nil {

@@ -1,12 +1,15 @@
 package folders
 
 import (
+	"errors"
 	"path"
 	"path/filepath"
 
 	"malla/cluster/state"
 	"malla/node/originals"
 )
+
+var errNotBeside = errors.New("its original is not beside it. If the file was moved or changed, look in .malla-originals in the folder where it was replaced")
 
 // KeptOriginal returns the path of the original that a served file of this node has replaced. Its error is a clause for users.
 func (f *Folders) KeptOriginal(id state.MediaID) (string, error) {
@@ -67,5 +70,5 @@ func (f *Folders) keptFor(id state.MediaID) (originals.Kept, error) {
 	if err != nil {
 		return originals.Kept{}, explained(err)
 	}
-	return originals.Kept{}, originals.ErrGone
+	return originals.Kept{}, errNotBeside
 }

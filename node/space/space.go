@@ -41,11 +41,13 @@ func (r Reporter) Report(q Query) (_ api.SpaceReport, rule state.RuleID, _ error
 	s := newSurvey(r, q)
 	above := s.rulesAbove(q.Folder)
 	s.walk(q.Folder, above)
-	if own := s.withRulesOf(q.Folder, above); len(own) > 0 {
-		rule = own[0].Rule.ID
+	covering := s.withRulesOf(q.Folder, above)
+	if len(covering) > 0 {
+		rule = covering[max(0, slices.IndexFunc(covering, isActive))].Rule.ID // one that runs counts, however far above it is
 	}
 
 	report := s.totals()
+	report.RulesBelow = s.below
 	report.Folder = cmp.Or(r.View.PathOfFolder(q.Folder), "/")
 	var page []*video
 	page, report.Next = pageOf(s.videos, q, after)
@@ -55,6 +57,8 @@ func (r Reporter) Report(q Query) (_ api.SpaceReport, rule state.RuleID, _ error
 	}
 	return report, rule, nil
 }
+
+func isActive(r *rule) bool { return !r.Rule.Paused }
 
 // totals sums up all videos.
 func (s *survey) totals() api.SpaceReport {
@@ -72,11 +76,14 @@ func (s *survey) totals() api.SpaceReport {
 		*counts[one.state]++
 		report.Bytes += size
 		report.Expected += cmp.Or(one.expected, size)
-		if one.state == api.SpaceReplaced {
+		if one.original > 0 {
 			report.Saved += one.original - size
 		}
 		if !one.undoUntil.IsZero() {
 			report.Kept += one.original
+		}
+		if one.state == api.SpaceWaiting && !one.hasRule {
+			report.WithoutRule++
 		}
 		if one.unchecked {
 			report.Unchecked++
@@ -119,7 +126,7 @@ func (s *survey) fileOf(one *video) api.SpaceFile {
 		Original: one.original, UndoUntil: api.WireTime(one.undoUntil), DamageAt: one.damageAt,
 	}
 	if check, ok := s.View.FileCheck(m); ok {
-		file.CheckedAt = api.WireTime(check.At)
+		file.CheckedAt, file.Damaged = api.WireTime(check.At), check.Damaged
 	}
 	if one.state != api.SpaceWaiting && one.state != api.SpaceConverting {
 		return file

@@ -145,6 +145,22 @@ func TestReportFollowsRulesAndChecks(t *testing.T) {
 	}
 }
 
+func TestReportNamesTheRulesThatCount(t *testing.T) {
+	s := newShelf(t)
+	s.add("Up/Keep", "kept", 50, h264)
+	s.add("Others", "other", 40, h264)
+	s.addRule("near", "Up/Keep", state.Conditions{})
+	s.do(state.ChangeRule{ID: "near", Owner: "u", Paused: new(true)})
+	if got, _ := s.report("", Query{}); fmt.Sprint(got.RulesBelow, got.WithoutRule) != "[{Up/Keep true}] 1" {
+		t.Errorf("got the rules %v and %d videos without one, want the paused rule and 1", got.RulesBelow, got.WithoutRule)
+	}
+
+	s.addRule("far", "Up", state.Conditions{})
+	if _, rule := s.report("Up/Keep", Query{}); rule != "far" {
+		t.Errorf("got the rule %q, want the one that runs", rule)
+	}
+}
+
 func kept(why error) string { return state.OriginalKept + why.Error() + "." }
 
 func TestObjectionsGetTheirCodes(t *testing.T) {

@@ -34,11 +34,17 @@ type facts struct {
 	isMissing bool
 }
 
+const originalElsewhere = "This file was replaced, and then changed or removed. Its original may still be in the folder .malla-originals beside it."
+
 func (s *survey) statusOf(m *state.Media, f facts) status {
 	final, attempt := s.recordsOf(m)
 	switch {
 	case attempt.State == state.Converting, attempt.State == state.AwaitsFolder:
 		return inProgress(attempt)
+	case final.Replaced != nil && m.MissingAt != 0:
+		return status{state: api.SpaceStays, reason: api.SpaceMissing, details: originalElsewhere}
+	case final.Replaced != nil && f.check.Damaged: // that is when Undo is needed most
+		return status{state: api.SpaceDamaged, damageAt: f.check.DamageAt, original: final.Replaced.Size, undoUntil: s.undoUntil(m, final)}
 	case final.Replaced != nil:
 		return status{state: api.SpaceReplaced, original: final.Replaced.Size, undoUntil: s.undoUntil(m, final)}
 	case f.check.Damaged:

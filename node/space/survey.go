@@ -23,6 +23,7 @@ type survey struct {
 	trashed func() map[state.MediaID]*state.Trashed // replaced item -> its original
 
 	videos []*video
+	below  []api.FolderRule
 }
 
 type servedFolder struct{ isReadOnly, isOffline bool }
@@ -41,6 +42,7 @@ type video struct {
 
 	expected  int64 // bytes; 0: it will probably stay
 	unchecked bool
+	hasRule   bool
 }
 
 func newSurvey(r Reporter, q Query) *survey {
@@ -80,6 +82,9 @@ func (s *survey) withRulesOf(id state.FolderID, above []*rule) []*rule {
 
 func (s *survey) walk(id state.FolderID, above []*rule) {
 	covering := s.withRulesOf(id, above)
+	if own := s.rules[id]; own != nil && id != s.query.Folder {
+		s.below = append(s.below, api.FolderRule{Folder: s.View.PathOfFolder(id), Paused: !slices.ContainsFunc(covering, isActive)})
+	}
 	for m := range s.View.VideosLike(s.query.Owner, id, "") {
 		if !m.Content.ByRule {
 			s.videos = append(s.videos, s.examine(m, covering))
@@ -96,7 +101,7 @@ func (s *survey) examine(m *state.Media, covering []*rule) *video {
 	one := &video{item: m, codec: film.Codec, preset: &s.query.Preset}
 	taker, isDue := s.ruleFor(m, covering)
 	if taker != nil {
-		one.preset = &taker.preset
+		one.preset, one.hasRule = &taker.preset, true
 	}
 	guess := s.guesses.of(m, film, one.preset)
 	check, checked := s.View.FileCheck(m)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
@@ -99,6 +100,30 @@ func TestConvertViewOffersOnlySettingsThatWork(t *testing.T) {
 			t.Fatalf("after %q: %s", steps, refusal)
 		}
 	}
+}
+
+func TestConvertViewFollowsTheSubtitleFiles(t *testing.T) {
+	suite.Long(t)
+	_, page, ana := signedIn(t)
+	beside := func(name string) {
+		file := httpapi.File{Name: name, Path: "Films/" + name, Body: strings.NewReader(cue), Size: int64(len(cue)), Beside: true}
+		e2e.Must(t)(ana.UploadFile(t.Context(), file))
+	}
+	e2e.Put(t, ana, "Films/Old.mkv", trilingual(t))
+	beside("Old.it.srt")
+	do(t, page, "burn in the film's file, and untick a track", click(in("Old.mkv", "more")), click(of("convert")), planned("subtitle:3", "copy"),
+		setOption("burn_subtitles", "3"), planned("subtitle:3", "burn"), click(`[data-track="subtitle:1"] input`), planned("subtitle:1", "drop"))
+	do(t, page, "add a file, and remove it", chromedp.SetUploadFiles(chromedp.CSS("#subtitle-input"), []string{nodetest.File(t, "x.pt.srt", []byte(cue))}),
+		planned("subtitle:4", "copy"), click(`[data-subtitle-file="x.pt.srt"] button`), absent(`[data-track="subtitle:4"]`),
+		present(`#convert-form[data-checked="true"]`), absent("#convert-error"), planned("subtitle:1", "drop"))
+
+	beside("Old.de.srt")
+	do(t, page, "convert it after another file has come", click("#convert-submit"), visible("#convert-notice"), present(`[data-track="subtitle:4"]`))
+	mentions(t, page, `[data-action-planned="burn"]`, "Italian")
+	do(t, page, "choose a codec that the next format lacks", click(`[data-track="audio:3"] input`), planned("audio:3", "drop"),
+		setValue(`[data-track="audio:2"] select`, "flac"), planned("audio:2", "encode"), setValue("#convert-format", "webm"),
+		planned("audio:1", "encode"), visible("#convert-unused"), planned("audio:3", "drop"))
+	noComplaints(t, page)
 }
 
 func TestConvertDialogShowsWhatABatchLoses(t *testing.T) {

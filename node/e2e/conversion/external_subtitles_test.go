@@ -42,7 +42,7 @@ func TestExternalSubtitlesAreAddedOrReported(t *testing.T) {
 	for _, ask := range []api.ConvertRequest{{OutputFormat: "mkv"}, {OutputFormat: "mp3", ExternalSubtitles: true}} {
 		ask.InputFile = film.ID
 		planned, err := ana.PlanConversion(t.Context(), ask)
-		if err != nil || slices.ContainsFunc(planned.Tracks, func(track api.PlannedTrack) bool { return track.FromFile }) {
+		if err != nil || slices.ContainsFunc(planned.Tracks, func(track api.PlannedTrack) bool { return track.File != "" }) {
 			t.Errorf("%s: got %+v, %v, want no subtitle file", ask.OutputFormat, planned.Tracks, err)
 		}
 	}

@@ -2,9 +2,11 @@ package rules_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -61,6 +63,17 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 			t.Errorf("%s: got %v, %d and %d pixels and %v, want two pictures and a week", f.Path, err, shown.Original.Width, shown.Result.Width, f.UndoUntil)
 		}
 	}
+	for _, j := range must(d.Jobs(ctx, api.Completed, 0)) { // the page compares such a job in that way
+		if _, err := d.CompareWithOriginal(ctx, j.InputID); err != nil || !j.Proved {
+			t.Errorf("got %v for the input of the job %+v, want a proved job and a comparison", err, j)
+		}
+	}
+
+	rot(t, d.at("a.mkv"))
+	must(d.CheckFile(ctx, api.CheckRequest{InputFile: files["Nas/a.mkv"].ID, Remember: true}, func(float64) {}))
+	if _, files := d.space("Nas", map[string]string{"Nas/a.mkv": "damaged", "Nas/cut.mkv": "damaged"}); files["Nas/a.mkv"].UndoUntil.IsZero() {
+		t.Errorf("got %+v, want the original of the damaged result on offer", files["Nas/a.mkv"])
+	}
 	d.allow(false)
 	if err := d.UndoReplacement(ctx, files["Nas/a.mkv"].ID); !strings.Contains(fmt.Sprint(err), "does not allow replacing") {
 		t.Errorf("got %v, want nothing written to a read-only folder", err)
@@ -75,4 +88,14 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 	if err := d.UndoReplacement(ctx, files["Up/b.mkv"].ID); !strings.Contains(fmt.Sprint(err), "no original") {
 		t.Errorf("got %v, want a second undo refused", err)
 	}
+}
+
+// rot damages the middle of a file as a failing disk would: its size and time stay, and no watcher of its folder is told.
+func rot(t *testing.T, path string) {
+	t.Helper()
+	info, link := must(os.Stat(path)), filepath.Join(t.TempDir(), "link")
+	check(os.Link(path, link))
+	file := must(os.OpenFile(link, os.O_WRONLY, 0))
+	must(file.WriteAt(make([]byte, info.Size()/4), info.Size()/2))
+	check(errors.Join(file.Close(), os.Chtimes(link, info.ModTime(), info.ModTime()), os.Remove(link)))
 }

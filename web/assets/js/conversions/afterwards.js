@@ -16,9 +16,13 @@ import { openCompare } from './view/compare.js';
 /** Whether a job has made a video that still exists. @param {Job} job */
 export const isComparable = (job) => job.status === 'completed' && kindOf(job.output_format) === 'video' && Boolean(job.output_file || job.result);
 
+/** The input of a replacing rule is not where it was. @param {Job} job */
+const pathOf = ({ job_id: id, rule_id: rule, proved, input_id: item = '' }) =>
+  (rule && proved ? `/space/${encodeURIComponent(item)}/comparison` : `/jobs/${encodeURIComponent(id)}/comparison`);
+
 /** @param {Job} job @param {number} [at] the seconds of the result to show */
 export const compare = (job, at) => openCompare({
-  name: job.input_file, path: `/jobs/${encodeURIComponent(job.job_id)}/comparison`, at,
+  name: job.input_file, path: pathOf(job), at,
   facts: [`${bytes(job.input_size_bytes)} → ${bytes(job.output_size_bytes)}`, reductionText(job)].filter(Boolean).join(', '),
 });
 

@@ -35,6 +35,8 @@ export class Draft {
   #last = signal({ newest: /** @type {string[]} */ ([]), turn: 0 });
   /** The options that do not go with the others; see fitting.js. */
   #unfit = signal(/** @type {string[]} */ ([]));
+  /** What is left of lists of tracks among those. */
+  #instead = signal(/** @type {Values} */ ({}));
   #fitted = signal(''); // the settings for which that is known
   /** The choices that the node refuses; null until it has answered. */
   refused = signal(/** @type {Set<string> | null} */ (null));
@@ -53,7 +55,11 @@ export class Draft {
   }
 
   /** The options that count. */
-  values = computed(() => only(this.#wishes.value, (name) => !this.#unfit.value.includes(name)));
+  values = computed(() => {
+    const unfit = this.#unfit.value;
+    const instead = only(this.#instead.value, (name) => unfit.includes(name.replace('_languages', '')));
+    return { ...only(this.#wishes.value, (name) => !unfit.includes(name)), ...instead };
+  });
 
   /** The options that wait until they go with the others. */
   unused = computed(() => only(this.#wishes.value, (name) => this.#unfit.value.includes(name)));
@@ -98,9 +104,9 @@ export class Draft {
     this.#last.value = { newest, turn: this.#last.peek().turn + 1 };
   }
 
-  /** Records which options of some settings must wait. @param {ReturnType<Draft['wanted']>} wanted @param {string[]} unfit */
-  fit(wanted, unfit) {
-    [this.#fitted.value, this.#unfit.value] = [JSON.stringify(wanted), unfit];
+  /** Records which options of some settings must wait. @param {ReturnType<Draft['wanted']>} wanted @param {string[]} unfit @param {Values} instead */
+  fit(wanted, unfit, instead) {
+    [this.#fitted.value, this.#unfit.value, this.#instead.value] = [JSON.stringify(wanted), unfit, instead];
   }
 
   /** Whether a value is worth offering. The name may also be output_format or purpose. @param {string} name @param {string} value */
@@ -109,7 +115,15 @@ export class Draft {
   }
 
   forgetUnused() {
-    this.#wishes.value = this.values.peek();
+    this.restore(this.format.peek(), this.values.peek());
+  }
+
+  /** Changes all that the user has chosen, also what is parked. @param {(options: Values) => Values} change */
+  rewrite(change) {
+    this.#refit(() => {
+      [this.#wishes.value, this.#parked] = [change({ ...this.#wishes.peek(), ...this.#parked }), {}];
+      this.#changed([]);
+    });
   }
 
   /** Continues with earlier settings. @param {string} format @param {Record<string, unknown>} options */

@@ -5,6 +5,7 @@
 import { batch, computed } from '../../vendor/preact/signals.js';
 import { choicesOf, known, optionAbout } from './formats.js';
 import { outcomesOf } from './outcomes.js';
+import { parseTracks, tracksText } from './tracklist.js';
 import { whenever } from './whenever.js';
 
 /** @typedef {import('./draft.js').Draft} Draft */
@@ -34,6 +35,26 @@ async function unfitOf({ format, wishes, newest }, judge) {
     [kept, left] = [[...kept, next], left.filter((name) => name !== next)];
   }
   return left.some((name) => newest.includes(name)) ? [] : left;
+}
+
+/**
+ * Returns what is possible of the lists of tracks that must wait. Without them, the tracks that the user has unticked would return.
+ * @param {ReturnType<Draft['wanted']>} wanted
+ * @param {string[]} unfit
+ * @param {Judge} judge
+ */
+async function restOfTracks({ format, wishes }, unfit, judge) {
+  const others = some(wishes, Object.keys(wishes).filter((name) => !unfit.includes(name)));
+  const rest = /** @type {Values} */ ({});
+  for (const name of unfit.filter((one) => optionAbout(one)?.type === 'list')) {
+    const forms = parseTracks(wishes[name]).flatMap((entry) => [entry, { ...entry, settings: some(entry.settings, ['default']) }]);
+    const verdicts = await judge(forms.map((form) => ({ output_format: format, options: { ...others, [name]: tracksText([form]) } })));
+    const possible = forms.filter((_, at) => verdicts[at] && (at % 2 === 0 || !verdicts[at - 1])); // each track as it is, or else without settings
+    if (possible.length) rest[name] = tracksText(possible);
+    else if (name === 'subtitle') rest.subtitle_languages = 'none';
+  }
+  const [isAccepted] = Object.keys(rest).length ? await judge([{ output_format: format, options: { ...others, ...rest } }]) : [];
+  return isAccepted ? rest : {};
 }
 
 /**
@@ -93,7 +114,8 @@ export function keepFitted(draft, { items = () => [], extras = () => null, choic
 
   const fitting = whenever(() => ({ wanted: draft.wanted(), extras: extras() }), async ({ wanted }, cancelled) => {
     const unfit = await unfitOf(wanted, judge(cancelled)).catch(() => []); // without an answer, the request itself shows what is wrong
-    if (!cancelled.aborted) batch(() => draft.fit(wanted, unfit));
+    const instead = await restOfTracks(wanted, unfit, judge(cancelled)).catch(() => ({}));
+    if (!cancelled.aborted) batch(() => draft.fit(wanted, unfit, instead));
   }, () => {}, () => dragging);
 
   const question = () => (draft.isFitted.value ? { all: choicesToCheck(draft, choices(), presets()), extras: extras() } : null);

@@ -35,6 +35,7 @@ import { List } from '../store.js';
  * @property {boolean} [canceled]
  * @property {boolean} [reused]
  * @property {string} [rule_id]
+ * @property {boolean} [proved] its output may replace its input
  * @property {string} [redone_reason]
  * @property {string[]} [flaws] codes of the notes that say that the output is incomplete or damaged
  * @property {number} [progress] of 100

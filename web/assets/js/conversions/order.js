@@ -26,7 +26,9 @@ export function refusalOf({ message, body: { field } = {} }) {
 
 const unfinishedOrders = 20; // whose settings are remembered
 
-/** The settings that were left without converting, the newest last. @returns {{key: string, format: string, options: Values, preset?: string}[]} */
+/** @typedef {{format: string, options: Values, preset?: string, files?: string[] | null}} Settings */
+
+/** The settings that were left without converting, the newest last. @returns {(Settings & {key: string})[]} */
 function unfinished() {
   try {
     return [...JSON.parse(remembered('unfinished orders', '[]'))];
@@ -40,6 +42,12 @@ export class Order {
   refusal = signal(/** @type {Refusal | null} */ (null));
   /** The files of a batch that were refused. */
   refused = signal(/** @type {{item: Input, why: string}[]} */ ([]));
+  /** What the user should know before converting. */
+  notice = signal('');
+  /** The files that the numbers of subtitles mean; see view/renumber.js. Null until they are known. */
+  subtitleFiles = signal(/** @type {string[] | null} */ (null));
+  /** Checks that the input is still as it is shown. */
+  isCurrent = () => Promise.resolve(true);
   #key;
 
   /** The formats must be loaded. @param {Input[]} items @param {Preset[]} own presets that only this order has */
@@ -59,14 +67,15 @@ export class Order {
 
   /** Continues with the settings that the user left for these files, and returns whether there are any. @param {Preset[]} presets */
   resume(presets) {
-    const { format = '', options = {}, preset } = unfinished().find(({ key }) => key === this.#key) ?? {};
+    const { format = '', options = {}, preset, files = null } = unfinished().find(({ key }) => key === this.#key) ?? {};
     if (!kindOf(format)) return false;
     this.draft.basis.value = presets.find(({ name }) => name === preset) ?? null;
     this.draft.restore(format, options);
+    this.subtitleFiles.value = files;
     return true;
   }
 
-  /** @param {{format: string, options: Values, preset?: string}} [settings] without them, the order is forgotten */
+  /** @param {Settings} [settings] without them, the order is forgotten */
   #remember(settings) {
     const all = [...unfinished().filter(({ key }) => key !== this.#key), ...(settings ? [{ key: this.#key, ...settings }] : [])];
     remember('unfinished orders', JSON.stringify(all.slice(-unfinishedOrders)));
@@ -77,13 +86,12 @@ export class Order {
    * @param {Pick<NonNullable<Parameters<typeof keepFitted>[1]>, 'choices' | 'presets'>} offered
    */
   start(offered) {
-    const extras = () => subtitlesOf({ media: this.items.value[0].id }).map(({ name, data }) => [name, data.length]);
+    const extras = () => [this.subtitleFiles.value?.filter(Boolean) ?? [], subtitlesOf({ media: this.items.value[0].id }).map(({ data }) => data.length)];
     const fitting = keepFitted(this.draft, { ...offered, items: () => this.items.value, extras });
-    let isChanged = false;
+    const [{ turn: first }, isResumed] = [this.draft.wanted(), unfinished().some(({ key }) => key === this.#key)];
     const remembering = effect(() => {
-      const { format, wishes: options } = this.draft.wanted();
-      if (isChanged) this.#remember({ format, options, preset: this.draft.basis.value?.name });
-      isChanged = true;
+      const [{ format, wishes: options, turn }, files] = [this.draft.wanted(), this.subtitleFiles.value];
+      if (turn !== first || isResumed) this.#remember({ format, options, preset: this.draft.basis.value?.name, files });
     });
     return () => [fitting, remembering].forEach((stop) => stop());
   }
@@ -100,7 +108,7 @@ export class Order {
 
   /** Starts the conversions, and returns whether all were accepted. The others stay, so that the user can try other settings. */
   async submit() {
-    if (!(await this.#isAsSeen())) return false;
+    if (!(await this.isCurrent()) || !(await this.#isAsSeen())) return false;
     const [all, request, priority] = [this.items.peek(), this.draft.request.peek(), this.priority.peek()];
     [this.refusal.value, this.refused.value] = [null, []];
     const { refused, wrong } = await convertMany(all, { ...request, ...(priority !== 'normal' && { priority }) });

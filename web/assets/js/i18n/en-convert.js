@@ -112,6 +112,7 @@ export default {
   'subtitles.remove': 'Remove {name}',
   'subtitles.tooLarge': 'larger than {size}',
   'subtitles.noFilm': 'no film here has the name of this subtitle file',
+  'subtitles.changed': 'The subtitle files of this film have changed. Check the subtitles before you convert it.',
   'losses.files.one': '{n} file: {text}',
   'losses.files.other': '{n} files: {text}',
   'losses.refused.one': '{n} file cannot be converted. {text}',

@@ -103,4 +103,7 @@ export default {
   'space.reason.not_accepted': 'Stays: somebody else added it, and you have not accepted it',
   'space.reason.canceled': 'Stays: its conversion was cancelled',
   'space.reason.failed': 'Stays: it cannot be converted',
+  'space.started': 'Started for {folder}',
+  'space.startAll': 'Start for all videos',
+  'space.start.overrules': 'This also replaces the videos in {folders}, although you paused that.',
 };

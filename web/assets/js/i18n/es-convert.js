@@ -112,6 +112,7 @@ export default {
   'subtitles.remove': 'Quitar {name}',
   'subtitles.tooLarge': 'ocupa más de {size}',
   'subtitles.noFilm': 'ningún vídeo de la lista se llama como este archivo de subtítulos',
+  'subtitles.changed': 'Los archivos de subtítulos de este vídeo han cambiado. Revisa los subtítulos antes de convertirlo.',
   'losses.files.one': '{n} archivo: {text}',
   'losses.files.other': '{n} archivos: {text}',
   'losses.refused.one': 'No se puede convertir {n} archivo. {text}',

@@ -103,4 +103,7 @@ export default {
   'space.reason.not_accepted': 'Se conserva: lo añadió otra persona y no lo has aceptado',
   'space.reason.canceled': 'Se conserva: se canceló su conversión',
   'space.reason.failed': 'Se conserva: no se puede convertir',
+  'space.started': 'Iniciado en {folder}',
+  'space.startAll': 'Iniciar con todos los vídeos',
+  'space.start.overrules': 'También se reemplazarán los vídeos de {folders}, aunque lo hayas pausado.',
 };

@@ -175,5 +175,9 @@ export default {
   'this file has no original that is still kept': 'ya no se conserva el original de este archivo',
   'this file cannot be compared, because %s': 'este archivo no se puede comparar, porque {+1}',
   'this file cannot be restored, because %s': 'este archivo no se puede restaurar, porque {+1}',
+  'its original is not beside it. If the file was moved or changed, look in .malla-originals in the folder where it was replaced':
+    'su original no está a su lado. Si el archivo se movió o cambió, busca en .malla-originals, en la carpeta donde se reemplazó',
+  'This file was replaced, and then changed or removed. Its original may still be in the folder .malla-originals beside it.':
+    'Este archivo se reemplazó y después se cambió o se eliminó. Puede que su original siga a su lado, en la carpeta .malla-originals.',
   'its original is no longer kept': 'ya no se conserva su original',
 };

@@ -43,7 +43,7 @@ function Row({ file, changed }) {
     h('td', { class: 'space-afterwards' }, afterwardsText(file), original && h('span', { class: 'muted' }, ` ${codecText(file.codec)}`)),
     h('td', { class: 'space-state' }, stateText(file),
       state === 'converting' && !file.reason && h('progress', { max: 100, value: file.progress ?? 0, 'aria-label': name }),
-      checkedAt && state !== 'damaged' && h('p', { class: 'small muted' }, t('space.checked')),
+      checkedAt && state !== 'damaged' && h('p', { class: 'small muted' }, t(file.damaged ? 'space.damaged' : 'space.checked')),
       file.reason_text && h(Details, { text: file.reason_text })),
     h('td', { class: 'space-buttons' }, h('div', null, h(Buttons, { file, changed }), !checking.value && h(MoreButton, { name, entries }))));
 }

@@ -24,6 +24,7 @@ import * as api from '../api.js';
  * @property {number} [original_size_bytes]
  * @property {string} [undo_until]
  * @property {string} [checked_at]
+ * @property {boolean} [damaged]
  * @property {number} [damage_at_seconds]
  */
 /** @typedef {{path: string, videos: number, id?: string, dir?: string}} ReadOnlyFolder */
@@ -31,6 +32,8 @@ import * as api from '../api.js';
  * @typedef {object} Report
  * @property {string} folder
  * @property {import('../conversions/rules.js').Rule} [rule]
+ * @property {{folder: string, paused?: boolean}[]} [rules_below]
+ * @property {number} without_rule
  * @property {number} videos
  * @property {number} size_bytes
  * @property {number} expected_size_bytes

@@ -2,7 +2,7 @@
 // The totals of a folder, its sizes by codec, and the buttons for all of it.
 //
 // For tests and scripts: #space-summary[data-status=none|RULE'S STATUS], #space-total, #space-saved, #space-codecs [data-codec], #space-start,
-// #space-pause, #space-resume, #space-check, #space-checking, #space-read-only [data-action=allow].
+// #space-pause, #space-resume, #space-check, #space-checking, #space-read-only [data-action=allow], #space-below a.
 
 import { useLayoutEffect, useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -40,17 +40,24 @@ export function Summary({ report, changed }) {
     rule && h('p', { class: 'small' },
       h('span', { class: `badge ${rule.status === 'active' ? 'good' : 'warn'}` }, t('rules.status.' + rule.status)), ' ',
       h('a', { href: addressOf('conversions', { part: 'rules' }) }, t('space.rule', { folder: folderName(rule.folder ?? '/'), preset: rule.preset }))),
+    report.rules_below && h(RulesBelow, { rules: report.rules_below }),
     h(Checking, null),
     report.read_only && h(ReadOnly, { report, changed }));
 }
+
+/** Links to the subfolders that have their own rule. @param {{rules: NonNullable<Report['rules_below']>}} props */
+const RulesBelow = ({ rules }) => h('ul', { id: 'space-below', class: 'small join-part' }, rules.map(({ folder, paused }) => h('li', { key: folder },
+  h('span', { class: `badge ${paused ? 'warn' : 'good'}` }, t(paused ? 'rules.status.paused' : 'rules.status.active')), ' ',
+  h('a', { href: addressOf('space', { folder }) }, t('space.started', { folder })))));
 
 /** @param {Props} props */
 function RuleButton({ report, changed }) {
   const { rule } = report;
   if (!rule) {
     const blocked = report.read_only?.filter(({ id }) => !id).reduce((sum, { videos }) => sum + videos, 0) ?? 0;
-    return report.counts.waiting > blocked &&
-      h(Button, { id: 'space-start', class: 'primary', run: () => openStart(report, changed) }, t('space.start'));
+    const widens = Boolean(report.rules_below); // then Start could be taken for Resume
+    return report.without_rule > blocked && h(Button, { id: 'space-start', class: widens ? '' : 'primary', run: () => openStart(report, changed) },
+      t(widens ? 'space.startAll' : 'space.start'));
   }
   const action = rule.status === 'paused' ? 'resume' : 'pause';
   const run = () => api.changeRule(rule.id, { paused: action === 'pause' }).then(changed, (/** @type {Error} */ error) => toast(error.message, 'bad'));

@@ -11,8 +11,8 @@ import { formatText } from '../player/playbackinfo.js';
 export const codecText = (codec) => (codec ? formatText(codec) : t('space.codec.unknown'));
 
 /** @param {File} file */
-export function afterwardsText({ state, size_bytes: size, expected_size_bytes: expected }) {
-  if (state === 'replaced') return bytes(size);
+export function afterwardsText({ state, size_bytes: size, expected_size_bytes: expected, original_size_bytes: original }) {
+  if (original) return bytes(size);
   if (expected) return t('space.about', { size: bytes(expected) });
   return state === 'waiting' ? t('space.littleSaving') : '';
 }

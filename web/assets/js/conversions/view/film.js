@@ -16,6 +16,7 @@ import { FormatField, OptionGroups } from '../options.js';
 import { offeredPresets, OrderForm, presetsFor, SavePreset } from '../orderform.js';
 import { PriorityField } from '../priority.js';
 import { CodecField, QualityField, sizeChoices } from './quality.js';
+import { followSubtitles } from './renumber.js';
 import { Samples } from './samples.js';
 import { Timeline } from './timeline.js';
 import { BurnField, SubtitleFiles, trackChoices, TrackList, VideoTrack } from './tracks.js';
@@ -26,8 +27,9 @@ import { BurnField, SubtitleFiles, trackChoices, TrackList, VideoTrack } from '.
 /** @param {{order: Order}} props */
 export function FilmView({ order }) {
   const { draft } = order;
-  const samples = useMemo(() => new Samples(order.items.peek()[0], draft), [order]);
+  const samples = useMemo(() => new Samples(order), [order]);
   useEffect(() => samples.start(), [samples]);
+  useEffect(() => followSubtitles(order), [order]);
   useEffect(() => order.start({
     presets: () => presetsFor(order),
     choices: () => [...sizeChoices(samples.plan.value?.input_size_bytes ?? 0), ...trackChoices(draft, samples.plan.value?.tracks ?? [])],

@@ -18,7 +18,7 @@ import { whenever } from '../whenever.js';
  * @property {string} [title]
  * @property {boolean} [default]
  * @property {boolean} [forced]
- * @property {boolean} [from_file]
+ * @property {string} [file] the subtitle file that it comes from
  * @property {string} action copy, encode, burn or drop
  * @property {string} reason
  * @property {TrackFormat} source
@@ -67,16 +67,18 @@ export class Samples {
   #crf = signal(0); // that an estimate has found
   #draft;
   #item;
+  #subtitleFiles;
 
-  /** @param {import('../submit.js').Input} item @param {import('../draft.js').Draft} draft */
-  constructor(item, draft) {
+  /** @param {import('../order.js').Order} order */
+  constructor({ items, draft, subtitleFiles }) {
     this.#draft = draft;
-    this.#item = item;
+    this.#item = items.peek()[0];
+    this.#subtitleFiles = subtitleFiles;
   }
 
-  /** The fields of a request that add subtitle files. @param {string} format */
+  /** The fields of a request that add subtitle files. Their names are not sent, but make it another question. @param {string} format */
   #files(format) {
-    return kindOf(format) === 'video' ? subtitleFields(this.#item) : {};
+    return kindOf(format) === 'video' ? { ...subtitleFields(this.#item), names: this.#subtitleFiles.value?.filter(Boolean) ?? [] } : {};
   }
 
   /** The current settings as a request, without the input. */
@@ -87,7 +89,7 @@ export class Samples {
 
   /** @param {string} route @param {object} request @param {AbortSignal} cancelled @param {Record<string, unknown>} [query] */
   #ask(route, request, cancelled, query = {}) {
-    return askNode(`/convert/${route}`, { input_file: this.#item.id, temporary: this.#item.temporary, ...request }, query, cancelled);
+    return askNode(`/convert/${route}`, { input_file: this.#item.id, temporary: this.#item.temporary, ...request, names: undefined }, query, cancelled);
   }
 
   /** What the pictures show. */

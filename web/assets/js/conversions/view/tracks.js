@@ -23,9 +23,9 @@ const formatOf = ({ codec = '', width, height, fps, channels = 0 }) => [
 ].filter(Boolean).join(' ');
 
 /** @param {Track} track */
-const nameOf = ({ language, title, number, forced, from_file: isFile }) => [
+const nameOf = ({ language, title, number, forced, file }) => [
   [...new Set([language && languageText(language), title])].filter(Boolean).join(' · ') || t('tracks.numbered', { n: number ?? '' }),
-  forced && t('tracks.forced'), isFile && t('tracks.fromFile'),
+  forced && t('tracks.forced'), file && t('tracks.fromFile'),
 ].filter(Boolean).join(' ');
 
 /** @param {Track} track */
