@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,11 +70,17 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 		}
 	}
 
-	rot(t, d.at("a.mkv"))
+	result := must(os.ReadFile(d.at("a.mkv")))
+	changeUnseen(t, d.at("a.mkv"), slices.Concat(result[:len(result)/2], make([]byte, len(result)/4)))
 	must(d.CheckFile(ctx, api.CheckRequest{InputFile: files["Nas/a.mkv"].ID, Remember: true}, func(float64) {}))
 	if _, files := d.space("Nas", map[string]string{"Nas/a.mkv": "damaged", "Nas/cut.mkv": "damaged"}); files["Nas/a.mkv"].UndoUntil.IsZero() {
 		t.Errorf("got %+v, want the original of the damaged result on offer", files["Nas/a.mkv"])
 	}
+	if err := d.UndoReplacement(ctx, files["Nas/a.mkv"].ID); !strings.Contains(fmt.Sprint(err), "look in .malla-originals") {
+		t.Errorf("got %v for a file that malla does not recognise, want the place of its original", err)
+	}
+	changeUnseen(t, d.at("a.mkv"), result)
+
 	d.allow(false)
 	if err := d.UndoReplacement(ctx, files["Nas/a.mkv"].ID); !strings.Contains(fmt.Sprint(err), "does not allow replacing") {
 		t.Errorf("got %v, want nothing written to a read-only folder", err)
@@ -90,12 +97,12 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 	}
 }
 
-// rot damages the middle of a file as a failing disk would: its size and time stay, and no watcher of its folder is told.
-func rot(t *testing.T, path string) {
+// changeUnseen overwrites the start of a file as a failing disk would: its size and time stay, and no watcher of its folder is told.
+func changeUnseen(t *testing.T, path string, data []byte) {
 	t.Helper()
 	info, link := must(os.Stat(path)), filepath.Join(t.TempDir(), "link")
 	check(os.Link(path, link))
 	file := must(os.OpenFile(link, os.O_WRONLY, 0))
-	must(file.WriteAt(make([]byte, info.Size()/4), info.Size()/2))
+	must(file.Write(data))
 	check(errors.Join(file.Close(), os.Chtimes(link, info.ModTime(), info.ModTime()), os.Remove(link)))
 }
