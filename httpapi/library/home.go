@@ -7,7 +7,9 @@ import (
 
 func (c call) showHome() error { return c.sendRows(c.Library().Home()) }
 
-func (c call) listSections() error { return c.SendJSON(api.SectionList{Sections: c.Library().Sections()}) }
+func (c call) listSections() error {
+	return c.SendJSON(api.SectionList{Sections: c.Library().Sections()})
+}
 
 func (c call) sendRows(shelves []library.CardRow) error {
 	home := api.Home{Shelves: []api.HomeShelf{}}
