@@ -80,7 +80,7 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 		{"copy", "d.mkv", "", "mp4", `{}`, 50},
 		{"late video", "e.mkv", "-vf setpts=PTS+0.4/TB -vsync passthrough", "mkv", `{"fps": 15}`, 40},
 		{"late video into MP4", "f.mkv", "-vf setpts=PTS+0.4/TB -vsync passthrough", "mp4", `{"fps": 15}`, 40},
-		{"variable rate", "g.mkv", "-vf select=lt(mod(n\\,10)\\,7) -vsync vfr", "mkv", `{"crf": 30}`, 48},
+		{"variable rate", "g.mkv", "-vf select=lt(mod(n\\,10)\\,7) -vsync vfr", "mkv", `{"crf": 30}`, 46},
 		{"interlaced stream", "h.ts", "-c:v mpeg2video -bf 2 -flags +ildct+ilme -top 1", "mp4", `{"from": 2}`, 100},
 		{"fields become frames", "i.mkv", "-flags +ildct+ilme -top 1", "mkv", `{"scan_type": "tff", "fps": 50}`, 50},
 		{"HDR stays", "j.mp4", "-pix_fmt yuv420p10le -color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc", "mkv",
@@ -90,6 +90,10 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			suite.LongExcept(t, "trim and crop")
+			begins := 2.02
+			if row.name == "variable rate" { // frame 46 stays until frame 50, and the delay of AAC moves both by 21 ms
+				begins = 46.0/25 + 0.021
+			}
 			inputs := []string{"-f", "lavfi", "-i", numbered, "-f", "lavfi", "-i", "sine=d=10:r=48000", "-g", "40", "-c:a", "aac"}
 			path := ffmpegtest.Make(t, row.file, append(inputs, strings.Fields(row.args)...)...)
 			result := ItemVideo(r.imported(t, r.converted(t, path, row.format, row.options)))
@@ -101,7 +105,7 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 						t.Fatalf("%s at %v s: %v", kind, at, err)
 					}
 					before, after := numberIn(t, got.Original), numberIn(t, got.Result)
-					isElsewhere := at == 2.02 && (math.Abs(float64(after-row.frame)) > 2 || math.Abs(got.At-at) > 0.1)
+					isElsewhere := at == 2.02 && (math.Abs(float64(after-row.frame)) > 2 || math.Abs(got.At-begins) > 0.1)
 					if before != after || isElsewhere {
 						t.Errorf("%s at %v s: got frame %d of the original and %d of the result at %v s", kind, at, before, after, got.At)
 					}
