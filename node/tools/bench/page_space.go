@@ -25,7 +25,10 @@ const openSpaceView = `(async () => {
 	const began = performance.now();
 	document.querySelector('#nav a[href="/app/space"]').click();
 	while (!document.querySelector('#space-files [data-file]')) {
-		if (performance.now() > began + 20000) throw new Error('it never came; the page shows ' + document.querySelector('#main').innerText.slice(0, 500));
+		if (performance.now() > began + 20000) {
+			const text = document.querySelector('#main').innerText.slice(0, 500);
+			throw new Error('it never came; the page shows ' + text);
+		}
 		await new Promise(requestAnimationFrame);
 	}
 	` + shown + `
