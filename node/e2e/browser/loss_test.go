@@ -60,9 +60,8 @@ func fullChunks(t *testing.T, dir string) int {
 }
 
 // TestFailoverWhenThePagesNodeDies opens eight tabs, more than a browser has connections to a node, and kills that node while a song plays and a
-// file is on its way: all goes on at another node.
+// file is on its way: all goes on at another node. It runs alone, because it measures a silence, and its tabs would starve other tests' nodes.
 func TestFailoverWhenThePagesNodeDies(t *testing.T) {
-	t.Parallel()
 	suite.Chromium(t)
 	m := nodetest.New(t, 3)
 	road := newBadRoad(t, m.Node(0).URL())
