@@ -75,7 +75,7 @@ test: ## run the quick tests; they need only Go and FFmpeg
 	@.ci/install go ffmpeg
 	@GO='$(GO)' .ci/test quick
 
-TOOLS = ffmpeg chromium compiler checkers network proxy filesystems davtools shelltools prometheus vlc
+TOOLS = ffmpeg chromium compiler patchelf checkers network proxy filesystems davtools shelltools prometheus vlc
 
 # The groups of .ci/packages. PARTS selects some of the parts of a target.
 GROUPS    = conversion browser chaos mesh other
