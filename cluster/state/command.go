@@ -237,6 +237,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"ChangeEncoder":     decodeAs[ChangeEncoder],
 	"ChooseCRF":         decodeAs[ChooseCRF],
 	"NoteFileCheck":     decodeAs[NoteFileCheck],
+	"RestoreOriginal":   decodeAs[RestoreOriginal],
 	"NoteUnwritten":     decodeAs[NoteUnwritten],
 	"ReplaceServedFile": decodeAs[ReplaceServedFile],
 	"KeepOriginal":      decodeAs[KeepOriginal],

@@ -168,6 +168,22 @@ func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Conte
 	return m
 }
 
+// RestoreOriginal is like [RestoreMedia], but only for an original that a rule has replaced. After that, its ID in the trash is that of the
+// smaller file, which a second request must not restore.
+type RestoreOriginal RestoreMedia
+
+func (RestoreOriginal) level() int { return PreserveLevel }
+
+func (c RestoreOriginal) apply(t *tx) (string, error) {
+	if f, _ := t.view().RuleFile(c.ID, finalTarget); f.ReplacedBy == "" {
+		return "", ErrNoOriginal
+	}
+	return RestoreMedia(c).apply(t)
+}
+
+// ErrNoOriginal refuses to compare a file with its original, or to restore that.
+var ErrNoOriginal = Errorf(Conflict, "this file has no original that is still kept")
+
 // undoReplacement is called before a file is restored. If it is a replaced original, it becomes the content of its item again, and
 // the smaller file takes its place in the trash. It returns that item, or nil if x, a private copy, must be restored like any other file.
 func (t *tx) undoReplacement(x *Trashed) *Media {

@@ -114,6 +114,17 @@ func TestRuleReplacesAnOriginalOnlyOnce(t *testing.T) {
 	st.refused(ruleJob("j2", "copy"), Conflict)
 }
 
+func TestRuleReplacementIsUndoneOnlyOnce(t *testing.T) {
+	st := ruled(t, replacing)
+	st.ok(st.runRuleJob("j1", videoOf(80, ruledVideo, ruledAudio, ruledText)))
+	st.refused(RestoreOriginal{ID: "j1-out", Owner: "u2"}, NotFound)
+	st.ok(RestoreOriginal{ID: "j1-out", Owner: "u1"})
+	st.refused(RestoreOriginal{ID: "j1-out", Owner: "u1"}, Conflict)
+	if v := st.s.View(); v.Item("m1").Size() != 100 || v.CountMedia("u1", "") != 1 {
+		t.Errorf("got %+v among %d files, want only the original", v.Item("m1"), v.CountMedia("u1", ""))
+	}
+}
+
 func TestRuleReplacementIsUndoneByRestoringTheOriginal(t *testing.T) {
 	st := ruled(t, replacing)
 	st.ok(st.runRuleJob("j1", videoOf(80, ruledVideo, ruledAudio, ruledText)))

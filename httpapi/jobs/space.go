@@ -152,8 +152,6 @@ func machinesOf(v *state.View, j *state.Job) int {
 	return len(nodes)
 }
 
-var errNoOriginal = state.Errorf(state.Conflict, "this file has no original that is still kept")
-
 // replacedVideo returns the caller's item in the path, if it has replaced an original.
 func (c call) replacedVideo() (state.Media, error) {
 	c.CatchUp()
@@ -165,7 +163,7 @@ func (c call) replacedVideo() (state.Media, error) {
 		return m, errNoAutomation
 	}
 	if final, _ := c.View().Final(&m); final.Replaced == nil {
-		return m, errNoOriginal
+		return m, state.ErrNoOriginal
 	}
 	return m, nil
 }
@@ -182,7 +180,7 @@ func (c call) compareWithOriginal() error {
 	} else if x := space.TrashedOriginal(c.View(), &m); x != nil {
 		shown, err = c.Space.Compare(c.R().Context(), x.Media, m, q)
 	} else {
-		err = errNoOriginal
+		err = state.ErrNoOriginal
 	}
 	if err != nil {
 		return err
@@ -200,9 +198,9 @@ func (c call) undoReplacement() error {
 		err = c.Space.UndoInFolder(c.R().Context(), &m)
 		back()
 	} else if x := space.TrashedOriginal(c.View(), &m); x != nil {
-		_, err = c.Library().Restore(x.Media.ID)
+		err = c.Library().RestoreOriginal(x.Media.ID)
 	} else {
-		err = errNoOriginal
+		err = state.ErrNoOriginal
 	}
 	if err != nil {
 		return err

@@ -36,6 +36,16 @@ func (u User) Restore(id state.MediaID) (state.Media, error) {
 	return m, nil
 }
 
+// RestoreOriginal undoes the replacement of an upload. id is that of its original in the trash.
+func (u User) RestoreOriginal(id state.MediaID) error {
+	if u.View().Level() < state.PreserveLevel {
+		_, err := u.Restore(id)
+		return err
+	}
+	_, err := u.Propose(state.RestoreOriginal{ID: id, Owner: u.ID, Stem: u.stemInTrash(id)})
+	return err
+}
+
 // stemInTrash returns the Stem for a command that restores an item from the user's trash; see
 // [state.View.Stem].
 func (u User) stemInTrash(id state.MediaID) string {

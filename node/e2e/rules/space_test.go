@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -87,7 +88,11 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 	}
 	d.allow(true)
 	check(d.UndoReplacement(ctx, files["Nas/a.mkv"].ID))
-	check(d.UndoReplacement(ctx, files["Up/b.mkv"].ID))
+	var undoing sync.WaitGroup
+	for range 8 { // only one may count
+		undoing.Go(func() { d.UndoReplacement(ctx, files["Up/b.mkv"].ID) })
+	}
+	undoing.Wait()
 	undone, _ := d.space("/", map[string]string{"Nas/a.avi": "stays restored", "Nas/cut.mkv": "damaged", "Up/b.mp4": "stays restored"})
 	if undone.Saved != 0 || !bytes.Equal(must(os.ReadFile(d.at("a.avi"))), served) || !bytes.Equal(d.get("/media/"+files["Up/b.mkv"].ID), uploaded) {
 		t.Errorf("got %+v, want both originals back", undone)
