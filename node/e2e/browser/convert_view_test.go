@@ -1,7 +1,6 @@
 package browser_test
 
 import (
-	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -34,12 +33,10 @@ func filmWithTracks(t *testing.T, picture string, seconds int) []byte {
 		"-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "title=Commentary", "-metadata:s:s:0", "language=spa")
 }
 
+// setValue fills in a field, also with nothing. In a select, it waits until the value is offered.
 func setValue(selector, value string) chromedp.Action[chromedp.Void] {
-	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) { // SetValue cannot set an empty one
-		_, err := chromedp.Evaluate[bool](fmt.Sprintf(`(el => (el.value = %q, ['input', 'change'].every((name) => el.dispatchEvent(new Event(name)))))(
-			document.querySelector(%q))`, value, selector))(ctx, t)
-		return chromedp.Void{}, err
-	}
+	return awaitElement(chromedp.CSS(selector), fmt.Sprintf(`el && (!el.options || [...el.options].some(({value}) => value === %[1]q))
+		&& (el.value = %[1]q, ['input', 'change'].every((name) => el.dispatchEvent(new Event(name))))`, value))
 }
 
 func setOption(name, value string) chromedp.Action[chromedp.Void] {

@@ -46,6 +46,8 @@ export class Draft {
   basis = signal(/** @type {Preset | null} */ (null));
   /** Choices that the format or the codec does not take. They return with one that does. @type {Values} */
   #parked = {};
+  /** The track that was chosen for an audio format. It leaves the tracks of a video as they are. */
+  #onlyTrack = '';
   #editsPreset;
 
   /** @param {string} format @param {boolean} [editsPreset] then the preset's options are the user's own */
@@ -129,7 +131,7 @@ export class Draft {
   /** Continues with earlier settings. @param {string} format @param {Record<string, unknown>} options */
   restore(format, options) {
     batch(() => {
-      this.#parked = {};
+      [this.#parked, this.#onlyTrack] = [{}, ''];
       [this.format.value, this.#wishes.value, this.#unfit.value] = [format, asText(options), []];
       this.#changed([]);
     });
@@ -166,6 +168,7 @@ export class Draft {
     if ('channels' in changes && !this.#editsPreset && before.audio_bitrate === this.basis.peek()?.options.audio_bitrate) cleared.push('audio_bitrate');
     const stays = (/** @type {string} */ name) => !cleared.includes(name);
     this.#parked = only(this.#parked, stays);
+    if (!stays('audio')) this.#onlyTrack = '';
     const change = () => {
       this.#wishes.value = { ...only(before, stays), ...given };
       this.#changed(Object.keys(given));
@@ -175,12 +178,21 @@ export class Draft {
     else batch(change);
   }
 
+  /** Chooses the one track of an audio format. @param {string} number */
+  chooseOnlyTrack(number) {
+    this.#refit(() => {
+      this.#parked.audio ??= this.#wishes.peek().audio ?? '';
+      this.#onlyTrack = number;
+      this.#changed(['audio']);
+    });
+  }
+
   /** What the format and its codec take of some options. An audio format has exactly one track: the main one of those chosen. @param {Values} all */
   #taken(all) {
     const isAudio = this.about.peek()?.kind === 'audio';
-    const main = isAudio && mainOf(parseTracks(all.audio));
-    return only({ ...all, ...(main && { audio: main.source }) },
-      (name, value) => !(isAudio && dropsAllTracks(name, value)) && accepts(this.options.peek().find((option) => option.name === name), value));
+    const main = isAudio && (this.#onlyTrack || mainOf(parseTracks(all.audio))?.source);
+    const given = only({ ...all, ...(main && { audio: main, audio_languages: '' }) }, (name, value) => value !== '' && !(isAudio && dropsAllTracks(name, value)));
+    return only(given, (name, value) => accepts(this.options.peek().find((option) => option.name === name), value));
   }
 
   /** Changes the format or the codec, and keeps the choices that still apply. @param {() => void} change */

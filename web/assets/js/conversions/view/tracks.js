@@ -87,7 +87,9 @@ export function TrackList({ form: { draft }, tracks, type, label }) {
     draft.set(next.length ? { [type]: tracksText(next) } : { [`${type}_languages`]: 'none' });
   };
   /** @type {(source: string, on: boolean) => void} */
-  const choose = (source, on) => keep([...(isAudioOnly ? [] : kept.filter((entry) => entry.source !== source)), ...(on ? [{ source, settings: {} }] : [])]);
+  const tick = (source, on) => keep([...kept.filter((entry) => entry.source !== source), ...(on ? [{ source, settings: {} }] : [])]);
+  /** @type {typeof tick} */
+  const choose = (source, on) => (isAudioOnly ? draft.chooseOnlyTrack(source) : tick(source, on));
 
   return h('fieldset', { class: 'choices tracks' }, h('legend', { class: 'label' }, label),
     all.flatMap(([number, same]) => (number ? [same] : same.map((track) => [track])).map((one, at) => {
