@@ -46,7 +46,9 @@ func TestConvertViewKeepsTheChosenTracks(t *testing.T) {
 		setValue("#convert-format", "mp3"), planned("audio:3", "drop"), planned("audio:2", "encode"), planned("audio:1", "drop"))
 	do(t, page, "choose its track, and another format", click(`[data-track="audio:1"] input`), planned("audio:1", "encode"),
 		setValue("#convert-format", "flac"), present(`#convert-form[data-checked="true"]`), planned("audio:1", "encode"), planned("audio:2", "drop"))
-	do(t, page, "return to a film", setValue("#convert-format", "mkv"), planned("audio:3", "copy"), planned("audio:1", "drop"),
+	do(t, page, "choose a track, then a preset, and leave", click(`[data-track="audio:3"] input`), planned("audio:3", "encode"),
+		setValue("#convert-preset", "podcast"), click("#convert-dialog [data-close]"), click("#tray-more"), planned("audio:3", "encode"))
+	do(t, page, "return to a film", setValue("#convert-preset", "/smaller"), planned("audio:3", "copy"), planned("audio:2", "copy"), planned("audio:1", "drop"),
 		click(`[data-track="audio:3"] input`), setValue(`[data-track="audio:2"] select`, "flac"), planned("audio:2", "encode"),
 		setOption("burn_subtitles", "2"), planned("subtitle:2", "burn"), click(`[data-track="subtitle:1"] input`), planned("subtitle:1", "drop"))
 	do(t, page, "leave, and come back", click("#convert-dialog [data-close]"), click("#tray-more"),

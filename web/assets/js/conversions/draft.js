@@ -9,12 +9,18 @@ import { isByNumber, mainOf, parseTracks } from './tracklist.js';
 /** @typedef {import('./formats.js').Purpose} Preset */
 /** @typedef {Record<string, string>} Values */
 
+/** The track that was chosen for an audio format. It is always parked, and leaves the tracks of a video as they are. */
+const onlyTrack = 'only_track';
+
 /** Options that suit only one file. They outlast a change of the preset. @type {(name: string, value: string) => boolean} */
-const isForOneFile = (name, value) => name === 'from' || name === 'to'
+const isForOneFile = (name, value) => ['from', 'to', onlyTrack].includes(name)
   || (['audio', 'subtitle', 'burn_subtitles'].includes(name) && isByNumber(value));
 
 /** @type {(name: string, value: string) => boolean} */
 const dropsAllTracks = (name, value) => name.endsWith('_languages') && value === 'none';
+
+/** The options that cannot be set beside one, and that one itself. @param {string} name @returns {string[]} */
+const rivalsOf = (name) => (name === onlyTrack ? rivalsOf('audio') : [name, ...(optionAbout(name)?.conflicts ?? [])]);
 
 /** @type {(values: Values, keep: (name: string, value: string) => boolean) => Values} */
 const only = (values, keep) => Object.fromEntries(Object.entries(values).filter(([name, value]) => keep(name, value)));
@@ -46,8 +52,6 @@ export class Draft {
   basis = signal(/** @type {Preset | null} */ (null));
   /** Choices that the format or the codec does not take. They return with one that does. @type {Values} */
   #parked = {};
-  /** The track that was chosen for an audio format. It leaves the tracks of a video as they are. */
-  #onlyTrack = '';
   #editsPreset;
 
   /** @param {string} format @param {boolean} [editsPreset] then the preset's options are the user's own */
@@ -96,7 +100,12 @@ export class Draft {
   /** The options that suit any file. */
   general = computed(() => only(this.values.value, (name, value) => !isForOneFile(name, value)));
 
-  /** All that the user has chosen. */
+  /** The options for any format and codec. What was parked is older, and counts before its stand-in. */
+  everything() {
+    return { ...this.#parked, ...this.#wishes.peek(), ...this.#parked };
+  }
+
+  /** All that the user has chosen for this format. */
   wanted() {
     return { format: this.format.value, wishes: this.#wishes.value, ...this.#last.value };
   }
@@ -117,7 +126,7 @@ export class Draft {
   }
 
   forgetUnused() {
-    this.restore(this.format.peek(), this.values.peek());
+    this.resume(this.format.peek(), { ...this.values.peek(), ...this.#parked });
   }
 
   /** Changes all that the user has chosen, also what is parked. @param {(options: Values) => Values} change */
@@ -131,10 +140,15 @@ export class Draft {
   /** Continues with earlier settings. @param {string} format @param {Record<string, unknown>} options */
   restore(format, options) {
     batch(() => {
-      [this.#parked, this.#onlyTrack] = [{}, ''];
+      this.#parked = {};
       [this.format.value, this.#wishes.value, this.#unfit.value] = [format, asText(options), []];
       this.#changed([]);
     });
+  }
+
+  /** Like restore, for what everything has returned. @param {string} format @param {Values} options */
+  resume(format, options) {
+    this.#refit(() => this.restore(format, options));
   }
 
   /** Replaces the settings with those of a preset, or with the defaults. @param {Preset | null} preset */
@@ -146,9 +160,9 @@ export class Draft {
       this.basis.value = preset;
       this.restore(preset?.format ?? this.format.peek(), preset?.options ?? {});
       const its = this.#wishes.peek();
-      const free = only(own, (name) => ![name, ...(optionAbout(name)?.conflicts ?? [])].some((other) => other in its));
-      this.#wishes.value = { ...its, ...this.#taken(free) };
-      this.#parked = only(free, (name, value) => this.#wishes.peek()[name] !== value);
+      const free = only(own, (name) => !rivalsOf(name).some((other) => other in its));
+      this.#place(free);
+      this.#wishes.value = { ...its, ...this.#wishes.peek() };
     });
   }
 
@@ -160,15 +174,23 @@ export class Draft {
     });
   }
 
+  /** Chooses the one track of an audio format. @param {string} number */
+  chooseOnlyTrack(number) {
+    this.#refit(() => {
+      this.#parked[onlyTrack] = number;
+      this.#changed(['audio']);
+    });
+  }
+
   /** Sets options, and clears those that conflict with them. '' clears one. @param {Values} changes */
   set(changes) {
     const [before, given] = [this.#wishes.peek(), only(changes, (_, value) => value !== '')];
     const cleared = [...Object.keys(changes), ...Object.keys(given).flatMap((name) => optionAbout(name)?.conflicts ?? [])];
     // The bit rate of a preset is for its own number of channels.
     if ('channels' in changes && !this.#editsPreset && before.audio_bitrate === this.basis.peek()?.options.audio_bitrate) cleared.push('audio_bitrate');
+    if (cleared.includes('audio')) cleared.push(onlyTrack);
     const stays = (/** @type {string} */ name) => !cleared.includes(name);
     this.#parked = only(this.#parked, stays);
-    if (!stays('audio')) this.#onlyTrack = '';
     const change = () => {
       this.#wishes.value = { ...only(before, stays), ...given };
       this.#changed(Object.keys(given));
@@ -178,33 +200,31 @@ export class Draft {
     else batch(change);
   }
 
-  /** Chooses the one track of an audio format. @param {string} number */
-  chooseOnlyTrack(number) {
-    this.#refit(() => {
-      this.#parked.audio ??= this.#wishes.peek().audio ?? '';
-      this.#onlyTrack = number;
-      this.#changed(['audio']);
-    });
-  }
-
-  /** What the format and its codec take of some options. An audio format has exactly one track: the main one of those chosen. @param {Values} all */
+  /** What the format and its codec take of some options. An audio format has exactly one track. @param {Values} all */
   #taken(all) {
     const isAudio = this.about.peek()?.kind === 'audio';
-    const main = isAudio && (this.#onlyTrack || mainOf(parseTracks(all.audio))?.source);
-    const given = only({ ...all, ...(main && { audio: main, audio_languages: '' }) }, (name, value) => value !== '' && !(isAudio && dropsAllTracks(name, value)));
+    const main = isAudio && (all[onlyTrack] ?? mainOf(parseTracks(all.audio))?.source);
+    const track = main ? { audio: main, audio_languages: '' } : null;
+    const given = only({ ...all, ...track }, (name, value) => value !== '' && !(isAudio && dropsAllTracks(name, value)));
     return only(given, (name, value) => accepts(this.options.peek().find((option) => option.name === name), value));
+  }
+
+  /** Makes some options the chosen ones, and parks those that do not apply. @param {Values} all */
+  #place(all) {
+    const taken = this.#taken(all);
+    this.#wishes.value = taken;
+    this.#parked = only({ ...(taken.audio && { audio: '' }), ...all }, (name, value) => taken[name] !== value); // '': a video keeps its usual tracks
   }
 
   /** Changes the format or the codec, and keeps the choices that still apply. @param {() => void} change */
   #refit(change) {
     batch(() => {
       change();
-      const all = { ...this.#parked, ...this.#wishes.peek(), ...this.#parked }; // what was parked is older, and counts before its stand-in
+      const all = this.everything();
       const choice = `${this.about.peek()?.kind}_codec`; // it decides on the other options
       this.#unfit.value = [];
       this.#wishes.value = this.#taken(only(all, (name) => name === choice));
-      this.#wishes.value = this.#taken(all);
-      this.#parked = only(all, (name, value) => this.#wishes.peek()[name] !== value);
+      this.#place(all);
     });
   }
 }

@@ -70,7 +70,7 @@ export class Order {
     const { format = '', options = {}, preset, files = null } = unfinished().find(({ key }) => key === this.#key) ?? {};
     if (!kindOf(format)) return false;
     this.draft.basis.value = presets.find(({ name }) => name === preset) ?? null;
-    this.draft.restore(format, options);
+    this.draft.resume(format, options);
     this.subtitleFiles.value = files;
     return true;
   }
@@ -90,8 +90,8 @@ export class Order {
     const fitting = keepFitted(this.draft, { ...offered, items: () => this.items.value, extras });
     const [{ turn: first }, isResumed] = [this.draft.wanted(), unfinished().some(({ key }) => key === this.#key)];
     const remembering = effect(() => {
-      const [{ format, wishes: options, turn }, files] = [this.draft.wanted(), this.subtitleFiles.value];
-      if (turn !== first || isResumed) this.#remember({ format, options, preset: this.draft.basis.value?.name, files });
+      const [{ format, turn }, files] = [this.draft.wanted(), this.subtitleFiles.value];
+      if (turn !== first || isResumed) this.#remember({ format, options: this.draft.everything(), preset: this.draft.basis.value?.name, files });
     });
     return () => [fitting, remembering].forEach((stop) => stop());
   }
