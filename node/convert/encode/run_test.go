@@ -294,8 +294,10 @@ func TestBoundsAreErrorsNotShortFiles(t *testing.T) {
 		{"wall clock", ffmpeg.Limits{Wall: 200 * time.Millisecond}, func(p *Task) { p.Request = spectest.To("webm", p.Request.Options) }, ffmpeg.ErrTimeLimit},
 		{"size", ffmpeg.Limits{}, func(p *Task) { p.MaxBytes = 100_000 }, ffmpeg.ErrTooLarge},
 		{"duration", ffmpeg.Limits{}, func(p *Task) { p.MaxSeconds = 1 }, ffmpeg.ErrTooLarge},
-		{"memory", ffmpeg.Limits{Memory: 300 << 20},
-			func(p *Task) { o := p.Request.Options; o.Copy = spec.CopyNever; p.Request = spectest.To("mp4", o) }, ffmpeg.ErrMemory},
+		{"memory", ffmpeg.Limits{Memory: 300 << 20}, func(p *Task) { // the frames alone need more, however small the program is
+			p.Input = ffmpegtest.Make(t, "4k.mp4", "-f", "lavfi", "-i", "color=size=3840x2160:rate=30:duration=0.5", "-preset", "ultrafast")
+			p.Info, p.Request = ffmpegtest.Probe(t, ffmpegtest.Runner(t), p.Input), spectest.To("mp4", spec.Options{Copy: spec.CopyNever})
+		}, ffmpeg.ErrMemory},
 		{"memory for the program itself", ffmpeg.Limits{Memory: 100 << 20},
 			func(p *Task) { p.Request = spectest.To("mp4", p.Request.Options) }, ffmpeg.ErrMemory},
 		{"processor time", ffmpeg.Limits{Wall: time.Second}, func(p *Task) { p.Request = spectest.To("webm", p.Request.Options) }, ffmpeg.ErrTimeLimit},
