@@ -89,10 +89,14 @@ func TestSpaceIsReportedComparedAndUndoneThroughAnotherNode(t *testing.T) {
 	d.allow(true)
 	check(d.UndoReplacement(ctx, files["Nas/a.mkv"].ID))
 	var undoing sync.WaitGroup
-	for range 8 { // only one may count
-		undoing.Go(func() { d.UndoReplacement(ctx, files["Up/b.mkv"].ID) })
+	answers := make([]error, 8)
+	for i := range answers {
+		undoing.Go(func() { answers[i] = d.UndoReplacement(ctx, files["Up/b.mkv"].ID) })
 	}
 	undoing.Wait()
+	if !slices.Contains(answers, nil) || strings.Count(fmt.Sprint(answers), "no original") != len(answers)-1 {
+		t.Errorf("got %v for requests at the same time, want one accepted and the others refused", answers)
+	}
 	undone, _ := d.space("/", map[string]string{"Nas/a.avi": "stays restored", "Nas/cut.mkv": "damaged", "Up/b.mp4": "stays restored"})
 	if undone.Saved != 0 || !bytes.Equal(must(os.ReadFile(d.at("a.avi"))), served) || !bytes.Equal(d.get("/media/"+files["Up/b.mkv"].ID), uploaded) {
 		t.Errorf("got %+v, want both originals back", undone)
