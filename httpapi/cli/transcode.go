@@ -50,6 +50,7 @@ the command uses this machine, and with --invite any other that joins it.
     malla transcode holiday.mov holiday.mp4
     malla transcode film.mkv small.mkv --video-codec av1 --hdr keep --audio-languages en,es
     malla transcode film.mkv small.mkv --video-codec hevc --hdr keep --invite
+    malla transcode film.mkv site/film --format hls
     malla transcode ~/Music ~/Phone --format opus
 ` + formatsHelp(c.known)
 }
@@ -162,7 +163,7 @@ func savedPreset(env *Env, s *session, name string) (found *api.Preset, _ error)
 }
 
 // formatAliases maps other common extensions to their formats.
-var formatAliases = map[string]string{"m4v": "mp4", "m4b": "m4a", "oga": "ogg"}
+var formatAliases = map[string]string{"m4v": "mp4", "m4b": "m4a", "oga": "ogg", "zip": "hls"}
 
 // format returns the output format, from the flags or the name of the destination.
 func (c TranscodeCmd) format(intoFolder bool) (string, error) {

@@ -161,7 +161,7 @@ func (d disk) swap(from string, old Source) error {
 		return err
 	}
 	exchange := func() error {
-		return d.do("exchange", func() error { return exchangeFiles(from, old.Path) }, from, old.Path)
+		return d.do("exchange", func() error { return files.Exchange(from, old.Path) }, from, old.Path)
 	}
 	if err := check(); err != nil {
 		return err

@@ -7,10 +7,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func exchangeFiles(one, other string) error {
-	return unix.Renameat2(unix.AT_FDCWD, one, unix.AT_FDCWD, other, unix.RENAME_EXCHANGE)
-}
-
 func renameExclusive(from, to string) error {
 	return unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, unix.RENAME_NOREPLACE)
 }

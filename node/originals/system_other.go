@@ -7,7 +7,6 @@ import (
 	"os"
 )
 
-func exchangeFiles(_, _ string) error   { return errors.ErrUnsupported }
 func renameExclusive(_, _ string) error { return errors.ErrUnsupported }
 func isOpenForWriting(string) bool      { return false }
 func copyExtended(*os.File, string)     {}

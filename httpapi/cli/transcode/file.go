@@ -23,6 +23,8 @@ type conversion struct {
 	candidates []api.KnownInput // files of the same size in the mesh
 	replaces   fs.FileInfo      // what is at the destination; nil if nothing
 
+	replacedLadder local.Digest // of the ladder in that folder; zero if none
+
 	subtitles []api.SubtitleFile // only while the file is in progress
 	ownRecipe string             // with them
 

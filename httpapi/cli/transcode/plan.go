@@ -24,7 +24,8 @@ import (
 type Plan struct {
 	source, destination string
 	sourceInfo          fs.FileInfo
-	intoFolder          bool // the destination is a folder
+	intoFolder          bool // the destination is a folder for the results
+	unpacks             bool // each result is a folder: see [Plan.planLadders]
 	format              string
 	extensions          []string // of media files
 	records             *recordStore
@@ -111,7 +112,7 @@ func probeFolder(dir string) (ignoresCase bool, err error) {
 // pairs calls take for each source, in the order of their names. It returns how many files and
 // folders were left out, by reason.
 func (p *Plan) pairs(ctx context.Context, take func(filePair)) map[string]int {
-	taken := pathSet{}
+	taken, parents := pathSet{}, pathSet{}
 	return p.sources(ctx, func(f filefilter.File, to string) {
 		name := recordedPath(to)
 		if p.ignoresCase {
@@ -121,11 +122,26 @@ func (p *Plan) pairs(ctx context.Context, take func(filePair)) map[string]int {
 		case f.Err != nil:
 		case taken.has(name):
 			f.Err = fmt.Errorf("another source also becomes %s: rename one of them", to)
+		case p.unpacks && (parents.has(name) || slices.ContainsFunc(parentsOf(name), taken.has)):
+			f.Err = fmt.Errorf("%s and the ladder of another source would be inside each other: rename the film or the folder that has its name", to)
 		default:
 			taken.add(name)
+			if p.unpacks {
+				for _, dir := range parentsOf(name) {
+					parents.add(dir)
+				}
+			}
 		}
 		take(filePair{f.Path, to, f.Size, f.Err})
 	})
+}
+
+// parentsOf returns the folders above a path.
+func parentsOf(path string) (all []string) {
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		all = append(all, filepath.Dir(path))
+	}
+	return all
 }
 
 // alreadyConverted, followed by the format, is a reason to leave a file out.
@@ -149,6 +165,8 @@ func (p *Plan) sources(ctx context.Context, take func(f filefilter.File, to stri
 			p.linked.add(strings.ToLower(realPath(f.Path)))
 		}
 		switch to := p.destinationOf(filepath.FromSlash(f.In)); {
+		case isInLadder(f.Path):
+			leftOut["part of a ladder"]++
 		case f.Beside && !slices.Contains(p.extensions, local.Extension(f.Path)):
 			leftOut["not audio or video"]++
 		case os.SameFile(results, p.sourceInfo) && local.Extension(f.Path) == p.format:
@@ -183,7 +201,11 @@ func (p *Plan) destinationOf(in string) string {
 	if !p.intoFolder {
 		return p.destination
 	}
-	return filepath.Join(p.destination, strings.TrimSuffix(in, filepath.Ext(in))+"."+p.format)
+	stem := strings.TrimSuffix(in, filepath.Ext(in))
+	if p.unpacks {
+		return filepath.Join(p.destination, stem)
+	}
+	return filepath.Join(p.destination, stem+"."+p.format)
 }
 
 // isSource reports whether an existing file is the source, lies in the source folder, or is linked from there.

@@ -18,6 +18,7 @@ import (
 	"malla/httpapi/cli/exit"
 	"malla/httpapi/cli/outcome"
 	"malla/httpapi/cli/screen"
+	"malla/node/media"
 )
 
 // A reporter prints the progress and the results of malla transcode.
@@ -48,7 +49,8 @@ const maxListedFailures = 1000
 type Result struct {
 	Source      string   `json:"source"`
 	Destination string   `json:"destination"`
-	Status      string   `json:"status"` // converted, estimated, skipped or failed
+	Status      string   `json:"status"`             // converted, estimated, skipped or failed
+	Playlist    string   `json:"playlist,omitempty"` // the master playlist, if the destination is a ladder's folder
 	Error       string   `json:"error,omitempty"`
 	Job         *api.Job `json:"job,omitempty"`
 
@@ -166,6 +168,12 @@ func (r *reporter) ended(f *conversion, job *api.Job, err error) {
 		r.estimated(pair, job)
 	default:
 		r.converted(pair, job)
+	}
+	if f.plan.unpacks && err == nil && result.Status != "estimated" {
+		result.Playlist = filepath.Join(pair.to, media.LadderMaster)
+		if job != nil || !r.folder {
+			r.printLines([]string{"  Master playlist: " + result.Playlist})
+		}
 	}
 	if refusal, ok := errors.AsType[*outcome.IncompleteError](err); ok {
 		r.addFlaws(&result, refusal.FlawReport)

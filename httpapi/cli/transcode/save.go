@@ -38,6 +38,9 @@ func (f *conversion) checkDestination(ctx context.Context) (finished bool, err e
 	if err != nil {
 		return false, err
 	}
+	if f.plan.unpacks {
+		return f.checkFolder(ctx, recipe)
+	}
 	record := f.records.find(f.to)
 	ours := record.Output.Describes(ctx, f.to)
 	switch protected := f.plan.isSource(f.to); {
@@ -90,8 +93,12 @@ func (e *saveError) Unwrap() error { return e.error }
 
 // save downloads a result under a temporary name, verifies it, and renames it.
 func (f *conversion) save(ctx context.Context, result api.TempFile) error {
-	err := f.writeResult(ctx, result)
-	fromMesh := errors.Is(err, errResultGone) || errors.Is(err, errResultAway) || api.StatusOf(err) != 0
+	write := f.writeResult
+	if f.plan.unpacks {
+		write = f.writeLadder
+	}
+	err := write(ctx, result)
+	fromMesh := errors.Is(err, errResultGone) || errors.Is(err, errResultAway) || errors.Is(err, errBadLadder) || api.StatusOf(err) != 0
 	_, refused := errors.AsType[commitError](err)
 	switch {
 	case err == nil, fromMesh, refused, errors.Is(err, ErrSourceChanged):
@@ -99,7 +106,7 @@ func (f *conversion) save(ctx context.Context, result api.TempFile) error {
 	case errors.Is(err, errWrittenMeanwhile) && f.inPlace != nil: // its work would stay beside that file
 		return fmt.Errorf("cannot write %s: %w", f.to, err)
 	case files.IsDiskFull(err):
-		return &saveError{fmt.Errorf("cannot write %s: %w: free %s there", f.to, local.WithoutPath(err), console.Size(result.Size))}
+		return &saveError{fmt.Errorf("cannot write %s: %w: free %s there", f.to, local.WithoutPath(err), console.Size(f.spaceToSave(result)))}
 	}
 	return &saveError{fmt.Errorf("cannot write %s: %w", f.to, local.WithoutPath(err))}
 }
@@ -205,12 +212,7 @@ func (f *conversion) commit(ctx context.Context, result api.TempFile, part *os.F
 		}
 	}
 	f.completeSourceDigest(ctx)
-	record := resultRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
-	record.FlawReport, record.Checked, record.Reviewed = f.flaws, f.findsDamage, f.mark
-	if f.plan.sourceInfo.IsDir() {
-		record.From = []byte(recordedPath(f.from))
-	}
-	f.addRecord(record)
+	f.recordResult(output)
 	if err := files.Rename(part.Name(), f.to); err != nil {
 		return err
 	}
@@ -221,6 +223,16 @@ func (f *conversion) commit(ctx context.Context, result api.TempFile, part *os.F
 // isReplaceable reports whether the file at the destination is still the one that was there at the start.
 func (f *conversion) isReplaceable(now fs.FileInfo) bool {
 	return f.replaces != nil && now.Size() == f.replaces.Size() && now.ModTime().Equal(f.replaces.ModTime())
+}
+
+// recordResult remembers what is about to become the destination.
+func (f *conversion) recordResult(output local.Digest) {
+	record := resultRecord{Recipe: f.ownRecipe, Made: time.Now().UnixNano(), Source: f.source, Output: output, FullAudio: f.fullAudio}
+	record.FlawReport, record.Checked, record.Reviewed = f.flaws, f.findsDamage, f.mark
+	if f.plan.sourceInfo.IsDir() {
+		record.From = []byte(recordedPath(f.from))
+	}
+	f.addRecord(record)
 }
 
 func (f *conversion) addRecord(record resultRecord) {

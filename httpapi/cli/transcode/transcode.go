@@ -21,6 +21,7 @@ import (
 	"malla/httpapi/cli/local"
 	"malla/httpapi/cli/outcome"
 	"malla/httpapi/cli/screen"
+	"malla/node/media"
 )
 
 // Options say what to make of the sources.
@@ -93,6 +94,12 @@ func New(plan *Plan, opts Options) (*Transcoder, error) {
 
 	t.findsDamage = canPreserve(opts.Conversions) // both came with one release
 	t.reviews = ask.Purpose == saveSpace && opts.PresetOptions == "" && canPreserve(opts.Conversions)
+	if plan.format == media.LadderFormat {
+		t.reviews = false // no release has made ladders that need one
+		if err := plan.planLadders(); err != nil {
+			return nil, err
+		}
+	}
 	return t, checkSubtitles(opts, plan)
 }
 
