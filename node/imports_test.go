@@ -25,7 +25,7 @@ var mayImport = map[string][]string{
 	"node/localfiles":       {"node/input/localfiles"},                             // an alias for other programs
 	"node/input/arriving":   {"blobs", "cluster/state"},
 	"node/input/localfiles": {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/library"}, // library for names
-	"node":                  {"node/cards", "node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/space", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
+	"node":                  {"node/convert/ladder", "node/cards", "node/probe", "node/input/arriving", "node/input/localfiles", "node/rules", "node/space", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec", "node/helper", "node/helper/*", "httpapi/problem", "httpapi/checks", "node/filecheck", "node/input"},
 	"node/cli":              {"node/doctor", "node", "node/awake", "node/input/localfiles", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/library/sidecar":  {"node/media"}, // for texts in old encodings
@@ -139,11 +139,13 @@ var mayImport = map[string][]string{
 	"node/convert/damage":  {"node/convert/note", "node/ffmpeg", "node/media"},
 	"node/convert/check":   {"node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
 	"node/convert/proof":   {"node/convert/visual", "node/ffmpeg", "node/media"},
-	"node/convert/encode": {"node/convert/visual", "node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
+	"node/hls":             {"node/subtitles", "node/media"},
+	"node/convert/ladder":  {"node/hls", "node/subtitles", "node/convert/plan", "node/ffmpeg", "node/media"},
+	"node/convert/encode": {"node/convert/ladder", "node/convert/visual", "node/convert/proof", "node/convert/check", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/survey": {"node/convert/encode", "node/convert/replace", "node/convert/plan", "node/convert/spec",
 		"node/ffmpeg", "node/media", "cluster/cgroup"},
-	"node/convert/worker": {"node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
+	"node/convert/worker": {"node/convert/ladder", "node/input", "node/convert/proof", "node/convert/visual", // for the verdict on a replacement
 		"node/convert", "node/convert/encode", "node/convert/damage", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/ffmpeg", "node/media", "node/input/arriving", "blobs", "blobs/files", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"node/input", "node/probe", "httpapi/api", // for the form of a dry run
@@ -153,7 +155,7 @@ var mayImport = map[string][]string{
 		"blobs", "cluster/schedule", "cluster/state", "cluster/tracing"}, // blobs only for Ref
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/stream": {"node/input", "node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts",
+	"node/stream": {"node/hls", "node/input", "node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts",
 		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
 	"node/cards": {"node/stream/transcode", "node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/ffmpeg/tonemap", "node/ffmpeg", "node/media", "httpapi/api"}, // api for the form of the results
@@ -260,7 +262,7 @@ var onlyIn = map[string][]string{
 	"github.com/coreos/go-oidc/v3/oidc":          {"httpapi/auth"},
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
 	"code.dny.dev/ssrf":                          {"node/webhooks"},
-	"github.com/Eyevinn/mp4ff/mp4":               {"node/stream"}, // for writing; node/media/mp4 reads
+	"github.com/Eyevinn/mp4ff/mp4":               {"node/stream", "node/hls"}, // for writing; node/media/mp4 reads
 	"github.com/coder/websocket":                 {"httpapi/jellyfin", "node/helper/wire"},
 	"github.com/cenkalti/backoff/v7":             {"blobs/retry"},
 	"github.com/tidwall/btree":                   {"cluster/memdb", "node/library/catalog"},

@@ -43,6 +43,7 @@ import (
 	"malla/node/cards"
 	"malla/node/convert"
 	"malla/node/convert/encode"
+	"malla/node/convert/ladder"
 	"malla/node/convert/worker"
 	"malla/node/cuesheet"
 	"malla/node/ffmpeg"
@@ -431,7 +432,7 @@ func (n *Node) openWork() error {
 		work.Local = n.local
 	}
 	if runner != nil {
-		work.FFmpeg = encoder
+		work.FFmpeg, work.Packer = encoder, ladder.Packer{Runner: runner, Pictures: previews.NewDecoder(runner)}
 		n.previews = previews.New(previews.Config{
 			Node:     n.id,
 			State:    n.state,

@@ -102,6 +102,7 @@ type Task struct {
 	Reads     int64      `json:"reads,omitempty"`  // bytes of the input that a segment needs besides Head; 0 if unknown
 	Head      int64      `json:"head,omitempty"`   // bytes of the input that all segments need
 	Writes    int64      `json:"writes,omitempty"` // likely bytes of the output of an audio task; 0 if unknown
+	Rungs     []int64    `json:"rungs,omitempty"`  // bytes that a finished sample of a ladder has taken in each rung
 }
 
 // A Usage is the resource usage of an attempt.
@@ -319,6 +320,7 @@ type FinishTask struct {
 
 	Damage []DamagedSpot `json:"damage,omitempty"` // of a part; since [PreserveLevel]
 	Proof  *Proof        `json:"proof,omitempty"`  // likewise
+	Rungs  []int64       `json:"rungs,omitempty"`  // of a sample; likewise
 }
 
 // A DamagedSpot is a damaged part of a job's input, in seconds.
@@ -329,7 +331,7 @@ type DamagedSpot struct {
 }
 
 func (c FinishTask) level() int {
-	if len(c.Damage) > 0 || c.Proof != nil {
+	if len(c.Damage) > 0 || c.Proof != nil || len(c.Rungs) > 0 {
 		return PreserveLevel
 	}
 	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil || len(c.Scenes) > 0 || c.Measured.Score != 0 {
@@ -360,7 +362,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	done := k.with(func(k *Task) {
 		t.endDuplicate(k, c.At)
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log, k.Scenes = Finished, c.Began, c.At, c.Usage, c.Log, c.Scenes
-		k.Damage, k.Proof = c.Damage, c.Proof
+		k.Damage, k.Proof, k.Rungs = c.Damage, c.Proof, c.Rungs
 		if k.Measured = c.Measured; !k.Kind.Measures() {
 			k.Output = &c.Output
 		}

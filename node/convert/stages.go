@@ -43,6 +43,8 @@ func (p *Planner) planSearch(ctx context.Context, item *state.Media, d *draft) e
 		return state.InvalidField("estimate", "works once all nodes are upgraded: until then, leave it out")
 	case d.plan.SearchesCRF() && !staged:
 		return state.InvalidField("options.target_ssim", "works once all nodes are upgraded: until then, use crf")
+	case d.plan.Format.IsLadder():
+		return p.planLadder(ctx, item, d)
 	case !d.estimate && !d.plan.SearchesCRF() && (!d.plan.SharesBits() || !staged || err != nil):
 		return p.planEncode(ctx, item, d)
 	case err != nil:
@@ -73,6 +75,22 @@ func (p *Planner) planSearch(ctx context.Context, item *state.Media, d *draft) e
 		class := d.plan.CostClass()
 		d.tasks = []state.NewTask{d.task(state.Convert, class, d.plan.Cost(p.rate(class)))}
 	}
+	return ctx.Err()
+}
+
+// planLadder creates the tasks of a ladder, and before them the samples that choose its rungs.
+func (p *Planner) planLadder(ctx context.Context, item *state.Media, d *draft) error {
+	if d.estimate {
+		return state.InvalidField("estimate", "does not work for the format %s: leave it out", d.plan.Format.Name)
+	}
+	before := *d
+	if err := p.planEncode(ctx, item, d); err != nil || d.plan.Sampler().Check() != nil {
+		return err
+	}
+	encode, cheaper := d.tasks, d.plan.ForRungSamples().Cost(0)/d.plan.Cost(0)
+	d.tasks = nil
+	d.addSamples(p.samples(ctx, item, before), 0, 1, cheaper)
+	d.addEncode(encode, 1)
 	return ctx.Err()
 }
 

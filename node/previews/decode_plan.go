@@ -21,6 +21,7 @@ type decodePlan struct {
 	keys                    bool          // decode only keyframes
 	cover                   *media.Stream // nil if there is none left to try
 	coverWidth, coverHeight int
+	coverMatrix             string        // see [matrixOption], if the cover is a video
 	sound                   *media.Stream // nil where there is none
 }
 
@@ -123,7 +124,7 @@ func (p decodePlan) args(v ffmpeg.InputFile) []string {
 		args = append(args, p.pictures(*p.film, p.apart, scenes, ScenePixels, scenesFile)...)
 	}
 	if p.cover != nil {
-		args = append(args, "-map", ffmpeg.StreamSpec(*p.cover), "-vf", size(p.coverWidth, p.coverHeight)+plainPixels, "-frames:v", "1")
+		args = append(args, "-map", ffmpeg.StreamSpec(*p.cover), "-vf", size(p.coverWidth, p.coverHeight)+p.coverMatrix+plainPixels, "-frames:v", "1")
 		args = append(args, rawPictures(frontFile)...)
 	}
 	if p.sound != nil {
@@ -146,10 +147,16 @@ func (p decodePlan) pictures(film media.Stream, apart float64, most, pixels int,
 	filter := ffmpeg.PlainColorFilter(film) + "fps=1/" + ffmpeg.Number(apart) + ":start_time=0," + size(fit(film, pixels))
 	if p.toneMaps() {
 		filter += tonemap.Filter(film.Color) + ",format=yuv444p" + tonemap.Tags + ",scale=" + strings.TrimPrefix(plainPixels, ":")
-	} else if plan.FramesHaveMatrix(film) {
-		filter += plainPixels
 	} else {
-		filter += ":in_color_matrix=" + plan.InputMatrix(film) + plainPixels
+		filter += matrixOption(film) + plainPixels
 	}
 	return append([]string{"-map", ffmpeg.StreamSpec(film), "-vf", filter, "-frames:v", strconv.Itoa(most)}, rawPictures(name)...)
+}
+
+// matrixOption returns the option that tells the scale filter the colour matrix of a video, if its frames do not.
+func matrixOption(film media.Stream) string {
+	if plan.FramesHaveMatrix(film) {
+		return ""
+	}
+	return ":in_color_matrix=" + plan.InputMatrix(film)
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"image"
 	"image/jpeg"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -46,13 +48,14 @@ func packOf(seen Decoded, duration float64, extras ...extra) (data []byte, parts
 		}
 	}
 	if len(seen.Thumbs) > 0 {
-		for i, page := range spriteSheets(seen.Thumbs) {
-			if err := p.picture(fmt.Sprintf("thumbs-%d.jpg", i), page, thumbQuality); err != nil {
+		files, err := thumbnailFiles(seen, duration)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, name := range slices.Sorted(maps.Keys(files)) {
+			if err := p.add(name, files[name]); err != nil {
 				return nil, nil, err
 			}
-		}
-		if err := p.add("thumbs.vtt", []byte(cues(seen, duration))); err != nil {
-			return nil, nil, err
 		}
 	}
 	if len(seen.Peaks) > 0 {
@@ -89,11 +92,30 @@ func (p *pack) add(name string, data []byte) error {
 }
 
 func (p *pack) picture(name string, picture *image.YCbCr, quality int) error {
+	data, err := jpegOf(picture, quality)
+	if err != nil {
+		return err
+	}
+	return p.add(name, data)
+}
+
+func jpegOf(picture *image.YCbCr, quality int) ([]byte, error) {
 	var b bytes.Buffer
 	if err := jpeg.Encode(&b, picture, &jpeg.Options{Quality: quality}); err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
+		return nil, fmt.Errorf("write a picture: %w", err)
 	}
-	return p.add(name, b.Bytes())
+	return b.Bytes(), nil
+}
+
+// thumbnailFiles returns the thumbnail track and its sprite sheets by their names.
+func thumbnailFiles(seen Decoded, duration float64) (files map[string][]byte, err error) {
+	files = map[string][]byte{"thumbs.vtt": []byte(cues(seen, duration))}
+	for i, page := range spriteSheets(seen.Thumbs) {
+		if files[fmt.Sprintf("thumbs-%d.jpg", i)], err = jpegOf(page, thumbQuality); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
 }
 
 // sheetSide is the number of rows and of columns in a thumbnail sprite sheet.

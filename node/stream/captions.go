@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/hls"
 	"malla/node/input"
 	"malla/node/media"
 	"malla/node/media/mediafile"
@@ -40,7 +41,7 @@ func (m *textMaker) make(ctx context.Context, item state.Media, name string, kee
 		if err != nil {
 			return err
 		}
-		return keep(name, webVTT(cues))
+		return keep(name, hls.WebVTT(cues))
 	}
 	parts := []string{name} // the requested part comes first
 	for _, s := range p.textSubtitles() {
@@ -60,7 +61,7 @@ func (m *textMaker) make(ctx context.Context, item state.Media, name string, kee
 		cues[captionsOf(media.Stream{Index: track})] = of
 	}
 	for _, part := range parts {
-		if err := keep(part, webVTT(cues[part])); err != nil {
+		if err := keep(part, hls.WebVTT(cues[part])); err != nil {
 			return err
 		}
 	}
@@ -103,9 +104,4 @@ func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cu
 		return err
 	})
 	return cues, err
-}
-
-// webVTT formats cues as WebVTT for a stream whose timestamps start at 0.
-func webVTT(cues []subtitles.Cue) []byte {
-	return []byte("WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n" + subtitles.WebVTT(cues))
 }

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 
 	mp4ff "github.com/Eyevinn/mp4ff/mp4"
 
+	"malla/node/hls"
 	"malla/node/media/mp4"
 )
 
@@ -72,32 +72,15 @@ const reordering = 2
 
 // videoInit returns the init segment of a video track.
 func videoInit(t track, clock int64, copied bool) ([]byte, error) {
-	stsd, err := mp4ff.DecodeBox(0, bytes.NewReader(t.header.Descriptions)) // into the form that mp4ff writes
-	if err != nil {
-		return nil, fmt.Errorf("read clip: %w", err)
-	}
-	all := mp4ff.CreateEmptyInit()
-	to := all.AddEmptyTrack(uint32(clock), "video", "und")
-	to.Tkhd.Width, to.Tkhd.Height = mp4ff.Fixed32(t.header.Width), mp4ff.Fixed32(t.header.Height)
-	boxes := to.Mdia.Minf.Stbl
-	i := slices.IndexFunc(boxes.Children, func(b mp4ff.Box) bool { return b.Type() == "stsd" })
-	boxes.Children[i], boxes.Stsd = stsd, stsd.(*mp4ff.StsdBox)
-	if film := boxes.Stsd.AvcX; film != nil && film.AvcC != nil {
-		switch film.AvcC.AVCProfileIndication {
-		case 66, 77, 88, 100, 110, 122, 144:
-		default: // for other profiles, mp4ff counts bytes that it does not write
-			film.AvcC.NoTrailingInfo, film.AvcC.SkipBytes = true, 0
-		}
-	}
+	return hls.Init("video", t.header, clock, delayOf(clock, copied))
+}
+
+// delayOf returns the ticks by which the edit list shows frames earlier.
+func delayOf(clock int64, copied bool) int64 {
 	if copied {
-		edits := &mp4ff.EdtsBox{}
-		edits.AddChild(&mp4ff.ElstBox{Entries: []mp4ff.ElstEntry{{MediaTime: clock / reordering, MediaRateInteger: 1}}})
-		to.Children = slices.Insert(to.Children, 1, mp4ff.Box(edits)) // behind its header
-		to.Edts = edits
+		return clock / reordering
 	}
-	var b bytes.Buffer
-	err = all.Encode(&b)
-	return b.Bytes(), err
+	return 0
 }
 
 // videoClip encodes the n-th clip as an MP4 fragment. due holds the ascending times of its frames and
@@ -106,26 +89,15 @@ func videoClip(t track, n int, due []int64, clock int64, copied bool) ([]byte, e
 	if len(t.samples) != len(due)-1 {
 		return nil, fmt.Errorf("%w: %d frames instead of %d", errClip, len(t.samples), len(due)-1)
 	}
-	out, err := mp4ff.CreateFragment(uint32(n+1), 1)
-	if err != nil {
-		return nil, err
-	}
-	rank := ranks(t.samples)
-	for i, s := range t.samples {
-		s.Flags = mp4ff.NonSyncSampleFlags
+	samples := make([]mp4.Sample, len(t.samples))
+	for i, rank := range ranks(t.samples) {
+		samples[i] = mp4.Sample{DecodeTime: uint64(due[i]), Duration: uint32(due[i+1] - due[i]), Flags: hls.OtherFrame, Data: t.samples[i].Data}
+		samples[i].Delay = int32(due[rank] - due[i] + delayOf(clock, copied))
 		if i == 0 {
-			s.Flags = mp4ff.SyncSampleFlags
+			samples[i].Flags = hls.Keyframe
 		}
-		s.DecodeTime, s.Dur = uint64(due[i]), uint32(due[i+1]-due[i])
-		s.CompositionTimeOffset = int32(due[rank[i]] - due[i])
-		if copied {
-			s.CompositionTimeOffset += int32(clock / reordering)
-		}
-		out.AddFullSample(s)
 	}
-	var b bytes.Buffer
-	err = out.Encode(&b)
-	return b.Bytes(), err
+	return hls.AppendFragment(nil, n+1, samples)
 }
 
 // shown returns the times in due for which t has a frame, and the end of the last one. If frames
@@ -174,16 +146,5 @@ func matchTimes(due, at []int64, skipped int) []int64 {
 
 // ranks returns each sample's position in presentation order.
 func ranks(samples []mp4ff.FullSample) []int {
-	order := make([]int, len(samples))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(a, b int) int {
-		return int(samples[a].PresentationTime() - samples[b].PresentationTime())
-	})
-	rank := make([]int, len(samples))
-	for place, i := range order {
-		rank[i] = place
-	}
-	return rank
+	return hls.Ranks(samples, func(s mp4ff.FullSample) int64 { return s.PresentationTime() })
 }

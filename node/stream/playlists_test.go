@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/node/hls"
 	"malla/node/media"
 )
 
@@ -36,7 +37,7 @@ func TestPlaylistsSayWhatPlayersAskFor(t *testing.T) {
 		}
 	}
 	for told, want := range map[string]string{"eng": "en", "fre": "fr", "fra": "fr", "pt-br": "pt-BR", "gsw": "gsw", "und": "", "zxx": "", "English": "", "": "", "x\"y": ""} {
-		if got := languageTag(told); got != want {
+		if got := hls.LanguageTag(told); got != want {
 			t.Errorf("%q is %q, want %q", told, got, want)
 		}
 	}

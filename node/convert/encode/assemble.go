@@ -122,6 +122,14 @@ func (j Join) file(path string) ffmpeg.OwnFile {
 	return ffmpeg.OwnFile{path}
 }
 
+// PartFiles returns all of each part.
+func (j Join) PartFiles() (all []ffmpeg.OwnFile) {
+	for _, path := range j.Parts {
+		all = append(all, j.file(path))
+	}
+	return all
+}
+
 // chunksDir returns the folder in which FFmpeg must run, or "".
 func (j Join) chunksDir() (dir string) {
 	for _, f := range j.Chunks {

@@ -55,7 +55,7 @@ func playThrough(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, c plan.
 func (o outputCheck) ceiling(ctx context.Context) error {
 	a := o.attempt
 	c, limited := a.plan.Video.Ceiling()
-	if !limited || a.skipVideo || !a.plan.EncodesVideo() {
+	if !limited || a.skipVideo || !a.plan.EncodesVideo() || a.plan.Video.IsLadder() { // which declares the rates that it has
 		return nil
 	}
 	b, err := playThrough(ctx, o.encoder.runner, ffmpeg.Params{Input: a.Output, Info: o.report.Output, Urgency: a.Urgency}, c)

@@ -52,7 +52,7 @@ func chosenParams(v plan.Video) (params string) {
 	if v.Params != "" {
 		params += ":" + v.Params
 	}
-	return params
+	return params + gridParams(v)
 }
 
 // chosenArgs returns the user's settings that are options of FFmpeg.
@@ -65,6 +65,9 @@ func chosenArgs(v plan.Video) (args []string) {
 	}
 	if n := v.ChosenKeyInterval(); n != 0 && v.Codec.ID != spec.AnyAV1 { // see [av1Args]
 		args = append(args, "-g:v:0", strconv.Itoa(n))
+	}
+	if v.IsLadder() {
+		args = append(args, "-keyint_min:v:0", strconv.Itoa(v.KeyFrames))
 	}
 	return args
 }

@@ -30,7 +30,7 @@ func (e *Encoder) CheckSegment(ctx context.Context, t Task, x media.Index, s med
 		}
 	}
 	made, err := e.checkTimes(ctx, a, x, s)
-	if err != nil {
+	if err = cmp.Or(err, e.checkRungs(a)); err != nil {
 		return err
 	}
 	report.Frames = int64(len(made.Times))
@@ -59,6 +59,9 @@ func (e *Encoder) CheckConverted(ctx context.Context, t Task, report *Report) er
 		return err
 	}
 	if report.Output, err = e.runner.ProbeOutput(ctx, a.Params); err != nil {
+		return err
+	}
+	if err := e.checkRungs(a); err != nil {
 		return err
 	}
 	if a.Info.IsSpliced() { // its times are known only after joining

@@ -33,6 +33,7 @@ type Report struct {
 	Scoring    time.Duration // spent on measuring it; not part of Wall
 	ScoringCPU time.Duration // likewise; part of CPU
 	Scenes     []plan.Scene  // of a segment with a CRF for each
+	Rungs      []int64       // bytes in each rung, for a sample of a ladder
 
 	KeyBytes     int64               // size of the first frame, if the SSIM was measured
 	hasDolby     bool                // each frame has an RPU, and malla must write the record
@@ -41,9 +42,10 @@ type Report struct {
 	made         ffmpeg.StreamTiming // of a segment
 }
 
+const partHeader = 750 // bytes of a segment's file that the joined file does not have
+
 // Measurement returns the result of encoding a segment or a sample.
 func (r Report) Measurement(asked spec.Request) plan.Measurement {
-	const partHeader = 750 // bytes of a segment's file that the joined file does not have
 	m := plan.Measurement{CRF: asked.CRF(), SSIM: r.SSIM, Score: r.Score, Bytes: max(1, r.Bytes-partHeader), Frames: r.Frames, Seconds: r.Wall.Seconds()}
 	if r.Scenes != nil {
 		var parts []plan.Measurement

@@ -14,7 +14,13 @@ func (e *Encoder) Sample(ctx context.Context, t Task, at plan.Sample, progress f
 	if err != nil {
 		return Report{}, err
 	}
-	return e.encodeSample(ctx, a.onlyVideo(), at, progress)
+	a.sample = true
+	defer a.removeRungs()
+	report, err := e.encodeSample(ctx, a.onlyVideo(), at, progress)
+	if err == nil {
+		err = e.collectRungs(a, &report)
+	}
+	return report, err
 }
 
 // SampleAudio converts a sample of the audio tracks, if there are any, like [Encoder.Sample].

@@ -36,6 +36,7 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		return Report{}, err
 	}
 	defer os.Remove(a.extractFile())
+	defer a.removeRungs()
 	notes, err := e.TrySettings(ctx, a.plan)
 	if err != nil {
 		return Report{}, err
@@ -66,6 +67,9 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 	report.Notes = note.Add(report.Notes, before.Notes...)
 	if err == nil && !a.Trial && !a.Foreign && report.Complained {
 		err = e.check(a, &report).findSegmentDamage(ctx, x, s)
+	}
+	if err == nil {
+		err = e.collectRungs(a, &report)
 	}
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
@@ -238,14 +242,23 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	a.part = plan.Part{Cut: cut.retime + cut.trim(), Start: cut.zero - x.FileStart}
 	a.plan.Video.InSegments = true
 	args = append(args, a.encoderArgs()...)
+	outputArgs := func(a attempt) []string {
+		return slices.Concat(a.sameHeaderArgs(), onlyVideoArgs, cut.output, a.partOutputArgs(x))
+	}
+	return a.withRungs(append(args, outputArgs(a)...), outputArgs), nil
+}
+
+var onlyVideoArgs = []string{"-an", "-sn", "-dn", "-map_chapters", "-1"}
+
+// sameHeaderArgs returns the arguments that give all segments the same codec header.
+func (a attempt) sameHeaderArgs() (args []string) {
 	if a.chroma != "" {
 		args = append(args, "-chroma_sample_location:v:0", a.chroma)
 	}
 	if a.plan.Video.Codec.Name == spec.X264.Name && a.card.IsZero() {
-		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)+chosenParams(a.plan.Video)) // same headers in all segments
+		args = append(args, x264ParamsFlag, "stitchable=1"+rateParams(a.plan.Video)+chosenParams(a.plan.Video))
 	}
-	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")
-	return slices.Concat(args, cut.output, a.partOutputArgs(x)), nil
+	return args
 }
 
 // partOutputArgs returns the last arguments of a run that writes a segment.

@@ -28,8 +28,9 @@ func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 			c.retime = "trim=start_pts=0,"
 		}
 		c.retime += a.plan.Video.RateFilter() + ","
-		if s.From == t.From && a.plan.Format.Container == media.MOV && len(a.Info.Streams) > 1 && !a.Info.Streams[1].IsFile() &&
-			!x.MPEG.FalseJumps {
+		hasOthers := len(a.Info.Streams) > 1 && !a.Info.Streams[1].IsFile()
+		beginsAtZero := a.plan.Video.IsLadder() || a.plan.Format.Container == media.MOV && hasOthers && !x.MPEG.FalseJumps
+		if s.From == t.From && beginsAtZero {
 			mode = "cfr" // FFmpeg's choice in this case: it repeats a late first frame from the start
 		}
 	case x.Loose:

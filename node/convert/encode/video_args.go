@@ -124,8 +124,8 @@ func rateArgs(v plan.Video, pass int) []string {
 		return []string{"-crf", ffmpeg.Number(v.CRF)}
 	case spec.MPEG4.Name:
 		return []string{"-q:v", "5"}
-	case spec.VP9.Name, spec.AOMAV1.Name:
-		return []string{"-crf", strconv.Itoa(int(v.CRF)), "-b:v", "0"}
+	case spec.VP9.Name, spec.AOMAV1.Name: // only the rung of a ladder has a limit
+		return []string{"-crf", strconv.Itoa(int(v.CRF)), "-b:v", strconv.Itoa(v.MaxBitrate)}
 	case spec.VP8.Name:
 		// VP8 has no pure constant quality: crf holds below a bit rate, and
 		// without one the default of 256 kbit/s would win.
@@ -173,6 +173,9 @@ func VideoCopyArgs(v plan.Video) []string {
 // every time base; a requested frame rate; and VP8 or VP9 with a target bitrate, which count every
 // tick as a frame and would leave most bits unused.
 func keepTimestampsArgs(a attempt, film media.Stream) []string {
+	if a.plan.Video.IsLadder() {
+		return steadyArgs
+	}
 	vpx := a.plan.Video.Codec.Name == spec.VP8.Name || a.plan.Video.Codec.Name == spec.VP9.Name || a.plan.Video.Codec.Name == spec.AOMAV1.Name
 	if a.plan.Format.Container == media.AVI || a.plan.Video.Codec.Name == spec.MPEG4.Name || a.plan.Video.FPS != 0 || vpx && a.plan.HasTargetRate() {
 		if rates := media.FrameRates(film.FPS); film.WrongRate && a.plan.Video.FPS == 0 && rates != nil {

@@ -36,8 +36,15 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if a.plan.Video.PerScene {
 		notes = note.Add(slices.Clip(notes), note.OneCRF.With())
 	}
+	defer a.removeRungs()
 	report, err := e.encode(ctx, a, progress)
 	report.Notes = note.Add(report.Notes, notes...)
+	if err != nil {
+		return report, err
+	}
+	if err = e.collectRungs(a, &report); err != nil {
+		e.runner.Discard(a.Output)
+	}
 	return report, err
 }
 

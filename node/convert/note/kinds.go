@@ -38,6 +38,7 @@ var (
 var (
 	Deinterlaced        = loss("deinterlaced", "The video was deinterlaced.")
 	MotionReduced       = loss("motion_reduced", "The result has {frames} of the {fields} pictures per second. For the full motion, choose that frame rate.")
+	RungTooHigh         = fact("rung_too_high", "The ladder has no {rung}p: the video has only {height}p, and is never enlarged.")
 	TelecineUndone      = loss("telecine_undone", "The video was a telecined film. Its original 23.976 pictures per second were restored.")
 	InterlacingUnmarked = loss("interlacing_unmarked",
 		"The video stays interlaced, but this format cannot mark it as such: players may show stripes in moving scenes.")

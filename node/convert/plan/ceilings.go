@@ -28,6 +28,9 @@ func (v Video) Ceiling() (c Ceiling, ok bool) {
 	if v.inScenes {
 		c.refill = 5
 	}
+	if v.isLadder { // it declares the peak that it has, so only the usual fill of the buffer matters
+		c.Start, c.refill = c.Buffer/2, 0
+	}
 	return c, c.Rate != 0
 }
 
@@ -35,6 +38,9 @@ func (v Video) Ceiling() (c Ceiling, ok bool) {
 // buffer empty, and the next one needs bits for its keyframe. So each gets a smaller buffer and a lower rate, and the
 // player saves the difference for the next.
 func (c Ceiling) ForSegment() Ceiling {
+	if c.refill == 0 {
+		return c
+	}
 	reserve := min(c.Buffer/2, c.Rate) // with less to start from, the first seconds of a segment look worse
 	return Ceiling{Rate: c.Rate - reserve/c.refill, Buffer: c.Buffer - reserve, Start: reserve}
 }
@@ -43,13 +49,7 @@ func (c Ceiling) ForSegment() Ceiling {
 // second or third frame, because that moves evenly.
 func (v Video) limitedRate() float64 {
 	const nearEnough = 0.79
-	has := v.Source.FPS
-	switch {
-	case v.Fields().undoesTelecine():
-		has = filmRate
-	case v.Fields().Deinterlaces() && v.Fields().isInterlaced():
-		has = v.Fields().frameRate()
-	}
+	has := v.shownRate()
 	if v.meetsMaxFPS(has) {
 		return 0
 	}
@@ -58,6 +58,17 @@ func (v Video) limitedRate() float64 {
 		return v.MaxFPS
 	}
 	return even
+}
+
+// shownRate returns the frames per second of the input, once its fields are frames.
+func (v Video) shownRate() float64 {
+	switch {
+	case v.Fields().undoesTelecine():
+		return filmRate
+	case v.Fields().Deinterlaces() && v.Fields().isInterlaced():
+		return v.Fields().frameRate()
+	}
+	return v.Source.FPS
 }
 
 // rateJitter is the factor by which the mean of a variable frame rate may exceed the rate that it stands for.

@@ -98,7 +98,7 @@ func rateOf(p Plan, learned float64) float64 {
 	if p.HasTargetRate() && p.Video.Encoder != spec.Hardware {
 		rate *= 1 + firstPass
 	}
-	return rate
+	return rate * p.Video.Ladder().Weight()
 }
 
 // Units returns the amount of work in a whole conversion: encoded pixels, or milliseconds of audio.

@@ -34,7 +34,7 @@ func releaseNeeds(p Plan) (names []string) {
 	}
 	keepsDynamic := p.Video.DynamicHDR().IsExpected() || p.Options.DropDolbyLayer != ""
 	preserves := p.Options.Preserve != "" || p.DropTracks != "" || p.Video.Overlay().IsDimmed() || p.Video.Metric == ffmpeg.Visual
-	if preserves || keepsDynamic || p.ChosenEncoder() != "" {
+	if preserves || keepsDynamic || p.ChosenEncoder() != "" || p.Video.isLadder {
 		names = append(names, ffmpeg.Preserves)
 	}
 	return names

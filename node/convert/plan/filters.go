@@ -135,6 +135,9 @@ func (v Video) RateFilter() string {
 	if v.FPS == 0 {
 		return ""
 	}
+	if v.early != 0 {
+		return "setpts=PTS-round(" + ffmpeg.ExprSeconds(v.early) + "/TB),fps=" + spec.RateText(v.FPS)
+	}
 	return "fps=" + spec.RateText(v.FPS)
 }
 
@@ -180,6 +183,9 @@ func scaleFilter(v Video, part Part) string {
 }
 
 func afterScale(v Video, in Frame) Frame {
+	if v.isLadder {
+		return fitted(in, v.Ladder().tallest())
+	}
 	source := v.decoded()
 	short := min(source.Width, source.Height) // a wide film without its bars is still called 1080p
 	if v.ShortSide == 0 || short <= v.ShortSide {

@@ -37,7 +37,7 @@ func (s Size) Guess() int64 {
 		scale := p.Video.crfScale()
 		bits *= math.Exp2((scale.usual - p.CRF()) / scale.halving)
 	}
-	return audio + int64(bits*float64(units(p))/8)
+	return audio + int64(bits*float64(units(p))*p.Video.Ladder().Weight()/8)
 }
 
 // GuessAudio is like [Size.Guess] for the audio tracks.

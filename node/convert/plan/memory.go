@@ -53,7 +53,7 @@ func (p Plan) Memory(threads int) int64 {
 		each *= tenBits
 	}
 	return program + int64(film.Width*film.Height)*int64(decoder+decoderThread*(min(threads, ffmpeg.MaxDecoderThreads)-1)) +
-		int64(each*float64(p.Video.Pixels()))
+		int64(each*float64(p.Video.Pixels())*p.Video.Ladder().Weight())
 }
 
 // TaskMemory returns the bytes to set aside for a task. They leave room for a few more threads.
@@ -75,5 +75,6 @@ func (v Video) ReservedMemory(threads int) uint64 {
 	if v.Codec.ID != spec.AnyAV1 {
 		return 0
 	}
-	return 1<<30 + uint64(v.Pixels())*uint64(600+200*min(threads, 16))
+	pixels := float64(v.Pixels()) * v.Ladder().Weight()
+	return uint64(max(1, len(v.Rungs)))<<30 + uint64(pixels)*uint64(600+200*min(threads, 16))
 }

@@ -27,7 +27,8 @@ func (p Plan) Notes() []note.Note {
 			codecNotes(note.SubtitlesUnreadable, p.Tracks.dropped("subtitle", becauseUndecodable)),
 			codecNotes(note.TooManySubtitles, p.Tracks.dropped("subtitle", becauseTooMany), strconv.Itoa(spec.MaxSubtitles)),
 			countNote(note.AttachmentsDropped, p.Tracks.dropped("attachment", becauseUnsupported, becauseTooMany)),
-			countNote(note.DataDropped, p.Tracks.dropped("data", becauseDataTrack)), fieldNotes(p), p.Video.DynamicHDR().notes())
+			countNote(note.DataDropped, p.Tracks.dropped("data", becauseDataTrack)), fieldNotes(p), p.Video.DynamicHDR().notes(),
+			p.Video.Ladder().notes())
 	}
 	if p.EncodesVideo() && !p.Video.Codec.Lossless {
 		all = append(all, p.StreamNotes(StreamPair{In: p.Video.Source, Out: p.Video.encoded()})...)

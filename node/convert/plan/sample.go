@@ -48,6 +48,9 @@ type Sampler struct {
 
 // Sampler returns the sampler for a job.
 func (p Plan) Sampler() Sampler {
+	if p.Video.isLadder {
+		return rungSampler(p)
+	}
 	seconds, longer := p.videoSeconds(), 1.0
 	if p.Video.Codec.ID == spec.AnyAV1 { // its first seconds after a keyframe are better than the rest
 		longer = 2

@@ -158,6 +158,9 @@ func (s Splitter) endAfter(from int, wish, each float64, natural naturalCuts) (e
 	if float64(all-from) <= 1.5*wish {
 		return all, true
 	}
+	if s.plan.Video.isLadder {
+		return s.cutOnGrid(from, wish, each), true
+	}
 	lead := behindKey * wish * each / s.decoding()
 	end = natural.nearest(from, wish, func(at int) bool {
 		key, ok := s.index.KeyAt(at)

@@ -23,6 +23,8 @@ type Video struct {
 	dropsCaptions   bool
 	keepsDepth      bool // see [spec.Request.Preserve]
 	copied          bool
+	isLadder        bool
+	early           float64 // see [offGrid]
 	firstFrame      float64 // seconds at which the video's first frame would enter the filters
 }
 
@@ -45,6 +47,9 @@ func planVideo(p Plan) Video {
 		if !p.Input.Container.IsMPEG() {
 			v.firstFrame -= p.From
 		}
+	}
+	if p.Format.IsLadder() {
+		return withLadder(p, v)
 	}
 	v.Out = v.filtered()
 	return v

@@ -89,7 +89,8 @@ func (t Timeline) Entering(picture int) int64 {
 
 // Leaving returns the time at which a frame leaves the filters, in ticks of the encoder.
 func (t Timeline) Leaving(picture int) int64 {
-	return media.Rescale(t.Entering(picture), t.Index.TimeBase, t.Base)
+	early := media.Rescale(ffmpeg.Micros(t.plan.Video.early), media.Microseconds, t.Index.TimeBase)
+	return media.Rescale(t.Entering(picture)-early, t.Index.TimeBase, t.Base)
 }
 
 // Start returns the start of a segment's window in ticks of the encoder. It is 0 in the segment's file.

@@ -66,6 +66,9 @@ var formats = []Format{
 	videoFormat(Format{Name: "mov", Type: "video/quicktime", Text: "QuickTime",
 		Container: media.MOV, Muxer: "mov", MuxArgs: fastStart, audio: AAC,
 		Caps: Capabilities{texts: texts("mov_text", nil), Chapters: true, Tags: true, Camera: true}}, X264, X265, MPEG4),
+	videoFormat(Format{Name: media.LadderFormat, Type: media.LadderType, Text: "for a web site",
+		Container: media.MOV, Muxer: "mp4", audio: AAC.at(128_000),
+		Caps: Capabilities{texts: texts("mov_text", nil)}}, X264, X265, VP9, SVTAV1, AOMAV1),
 }
 
 // fastStart moves the index to the front, so that playback can begin before the download ends.
@@ -125,7 +128,7 @@ func videoFormat(f Format, codecs ...VideoCodec) Format {
 		choice.Values = append(choice.Values, c.Name)
 	}
 	for _, c := range append(codecs, copiedVideo) {
-		if !slices.Contains(choice.Values, c.ID) {
+		if _, has := f.codec(c.ID); has && !slices.Contains(choice.Values, c.ID) {
 			choice.Values = append(choice.Values, c.ID)
 		}
 	}
@@ -146,6 +149,9 @@ func (f Format) options(codec VideoCodec, given []Option) []Option {
 		} else if row.appliesTo != nil && row.appliesTo(f, codec) {
 			list = append(list, row.Option)
 		}
+	}
+	if f.IsLadder() {
+		return forLadder(list)
 	}
 	return list
 }
@@ -210,7 +216,7 @@ func (f Format) codec(name string) (VideoCodec, bool) {
 	if name == "" && len(f.VideoCodecs) > 0 {
 		return f.VideoCodecs[0], true
 	}
-	if name == CopyCodec && f.Kind == media.Video {
+	if name == CopyCodec && f.Kind == media.Video && !f.IsLadder() {
 		return copiedVideo, true
 	}
 	i := slices.IndexFunc(f.VideoCodecs, func(c VideoCodec) bool { return c.Name == name || c.ID == name })
@@ -238,7 +244,7 @@ func (f Format) Codecs() (all []CodecChoice) {
 			offer(c.Name, c.label)
 		}
 	}
-	if f.Kind == media.Video {
+	if _, copies := f.codec(CopyCodec); copies {
 		offer(CopyCodec, copiedVideo.label)
 	} else if len(f.audioCodecs) > 1 {
 		for _, c := range f.audioCodecs {

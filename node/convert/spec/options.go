@@ -61,6 +61,7 @@ type Options struct {
 	Preserve       string `json:"preserve,omitempty"`
 	DropTracks     string `json:"drop_tracks,omitempty"`
 	DropDolbyLayer string `json:"drop_dolby_layer,omitempty"`
+	Ladder         string `json:"ladder,omitempty"`
 }
 
 // An optionRow defines an option. Packages plan and encode implement its effect.
@@ -107,6 +108,7 @@ func everyFormat(Format, VideoCodec) bool       { return true }
 func everyVideo(f Format, _ VideoCodec) bool    { return f.Kind == media.Video }
 func encodedVideo(f Format, c VideoCodec) bool  { return f.Kind == media.Video && c.Name != CopyCodec }
 func lossyVideo(f Format, c VideoCodec) bool    { return encodedVideo(f, c) && !c.Lossless }
+func isLadder(f Format, _ VideoCodec) bool      { return f.IsLadder() }
 func attachesFiles(f Format, _ VideoCodec) bool { return f.Caps.Files[media.AnyFile] }
 
 // optionTable lists all options in the order of the UI and of recipes. The codec comes first
@@ -294,6 +296,16 @@ var optionTable = []optionRow{
 		setting:    func(r *Request) any { return &r.Video.ShortSide },
 		appliesTo:  encodedVideo,
 		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "ladder", Type: "text", Group: PictureGroup,
+			Label: "Rungs", Hint: "The sizes to make, such as 1080p,720p,360p; by default, samples choose them", Example: "1080p,720p,360p"},
+		choice:     func(o *Options) any { return &o.Ladder },
+		setting:    func(r *Request) any { return &r.Video.Ladder },
+		appliesTo:  isLadder,
+		unaffected: audioOnly,
+		syntax:     rungList,
+		level:      11,
 	},
 	{
 		Option: Option{Name: "crop", Type: "text", Group: PictureGroup,

@@ -20,6 +20,7 @@ type Portable struct {
 	OneCRF     bool    `json:"one_crf,omitempty"` // although Options ask for one for each scene
 
 	Encoder string `json:"encoder,omitempty"` // see [Request.On]
+	Rungs   []Rung `json:"rungs,omitempty"`
 }
 
 // Portable returns the request in the form that can be sent.
@@ -27,7 +28,7 @@ func (r Request) Portable() (Portable, error) {
 	options, err := json.Marshal(r.Options)
 	v := r.Video
 	return Portable{r.Format.Name, options, r.SizeMB == 0 && v.Bitrate == 0, v.CRF, v.Preset, v.KeepsTree, v.LooksAhead,
-		r.Options.PerScene == On && !v.PerScene, r.ChosenEncoder()}, err
+		r.Options.PerScene == On && !v.PerScene, r.ChosenEncoder(), v.Rungs}, err
 }
 
 // Request is the inverse of [Request.Portable].
@@ -49,5 +50,6 @@ func (p Portable) Request() (Request, error) {
 		r.SizeMB, r.Video.Bitrate = 0, 0
 	}
 	r.Video.CRF, r.Video.Preset, r.Video.KeepsTree, r.Video.LooksAhead = p.CRF, p.Preset, p.KeepsTree, p.LooksAhead
-	return r, nil
+	r.Video.Rungs = p.Rungs
+	return r, checkRungs(r.Format, p.Rungs)
 }

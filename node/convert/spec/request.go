@@ -76,6 +76,9 @@ type VideoSettings struct {
 	HDR         string // whether to convert HDR to SDR
 
 	DropDolbyLayer bool
+
+	Ladder string // see [rungList]; empty: samples choose the rungs
+	Rungs  []Rung // that they have chosen, the highest first; nil: all that the input allows
 }
 
 // AudioSettings say how to encode audio tracks.
@@ -139,6 +142,9 @@ func Resolve(format string, o Options) (Request, error) {
 		}
 		v.put(row.setting(&r))
 	}
+	if f.IsLadder() {
+		r.withLadderSettings()
+	}
 	r.Video.Metric = o.metric()
 	if r.Video.Metric == ffmpeg.Visual {
 		r.Video.Target = visual.Limit
@@ -196,7 +202,8 @@ func (r *Request) checkEncoderSettings() error {
 			return &OptionError{Field: "options." + name, Reason: "needs a software encoder; omit it or options.encoder"}
 		}
 	}
-	limited, lossless := v.MaxBitrate != 0 || v.Level != "", v.Codec.Name == X264.Name && r.Options.CRF != nil && v.CRF == 0
+	limited := v.MaxBitrate != 0 || v.Level != "" || r.Format.IsLadder()
+	lossless := v.Codec.Name == X264.Name && r.Options.CRF != nil && v.CRF == 0
 	adaptive, chosen := v.Param("aq-mode")
 	switch {
 	case limited && v.Codec.Name == SVTAV1.Name && chosen && adaptive == 0:
@@ -220,6 +227,8 @@ func (r *Request) checkEncoderSettings() error {
 // it needs. The field is empty if there is none.
 func (r Request) FieldAbove(level int) (field string, needs int) {
 	switch {
+	case level < 11 && r.Format.IsLadder():
+		return "output_format", 11
 	case level < 9 && r.Format.Name == Opus.ID:
 		return "output_format", 9
 	case level < 9 && r.Video.Codec.ID == AnyAV1:
@@ -292,6 +301,8 @@ func (r Request) CostClass() string {
 		return class + " passes"
 	case r.Video.PerScene:
 		return class + " scenes"
+	case r.Format.IsLadder():
+		return class + " ladder"
 	}
 	return class
 }

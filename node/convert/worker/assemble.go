@@ -40,6 +40,9 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
 		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
 	})
+	if err == nil {
+		err = w.packLadder(ctx, t, p, &report, join.PartFiles()...)
+	}
 	os.RemoveAll(t.partsDir()) // storing the result may need their space
 	if err == nil {
 		err = w.checkSize(t, report.Bytes)

@@ -189,6 +189,9 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if t.job.Encoder != "" {
 		t.asked = t.asked.Cards(t.job.Replaces).On(t.job.Encoder)
 	}
+	if t.asked.Format.IsLadder() && t.task.Stage > 0 {
+		t.asked = w.withChosenRungs(t)
+	}
 	t.plan = t.asked
 	t.needsFonts = t.plan.Video.BurnsText() && t.othersMayHaveFonts(&w.cfg)
 	if t.job.Replaces {

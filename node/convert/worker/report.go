@@ -63,6 +63,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Scenes:   scenes,
 		Damage:   spots,
 		Proof:    t.prover.part,
+		Rungs:    made.report.Rungs,
 
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})

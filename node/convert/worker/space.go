@@ -11,15 +11,19 @@ import (
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
 	generous := func(guess int64) int64 { return min(size, 2*guess) } // a guess can be off by half
+	copies := int64(1)
+	if t.plan.Format.IsLadder() { // an MP4, and the zip file
+		copies = 2
+	}
 	switch k := &t.task; {
 	case k.Kind == state.Extract:
 		return 0
 	case k.Kind == state.Assembly:
-		return outputBytes(w.finished(t, state.Segment, state.Audio))
+		return copies * outputBytes(w.finished(t, state.Segment, state.Audio))
 	case k.Kind == state.AudioPiece, k.Kind == state.Audio:
 		return min(size, cmp.Or(k.Writes, t.plan.Size().GuessAudio())) / int64(w.count(t, k.Kind))
 	case k.To == 0 && k.Kind != state.Segment:
-		return generous(t.plan.Size().Guess())
+		return copies * generous(t.plan.Size().Guess())
 	}
 	frames := 1
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {

@@ -39,7 +39,8 @@ type Config struct {
 	Arriving arriving.Uploads
 	Local    LocalFiles // nil unless the node runs for one command
 	FFmpeg   Converter  // nil if this node has no FFmpeg; its tasks are then handed back
-	Judge    Judge      // of results that may replace their input
+	Packer   Packer
+	Judge    Judge // of results that may replace their input
 	Changer  EncoderChanger
 	Describe func(blobs.Blob, media.Info) state.Content // converts a probe result to the form stored in the state
 	Recall   func(state.Content) media.Info             // the inverse of Describe

@@ -101,7 +101,7 @@ func maxVideoBytes(p plan.Plan, pixels int64) int64 {
 	if p.Video.Codec.Lossless {
 		return headers + lossless*pixels
 	}
-	return headers + lossy*pixels
+	return headers + int64(lossy*float64(pixels)*p.Video.Ladder().Weight())
 }
 
 // maxBytes returns more than a whole output takes: all that it copies, its video, and its audio uncompressed.

@@ -130,6 +130,7 @@ type Result struct {
 	KeyBytes int64         `json:"key_bytes,omitempty"`
 	Score    float64       `json:"score,omitempty"`
 	Scenes   []plan.Scene  `json:"scenes,omitempty"`
+	Rungs    []int64       `json:"rungs,omitempty"`
 }
 
 // A Failure is an [ffmpeg.Error].
@@ -142,7 +143,7 @@ type Failure struct {
 
 // ResultOf returns what is sent of a report.
 func ResultOf(r encode.Report) Result {
-	return Result{Run: r.Result, Notes: r.Notes, SSIM: r.SSIM, Scoring: r.Scoring, KeyBytes: r.KeyBytes, Score: r.Score, Scenes: r.Scenes}
+	return Result{Run: r.Result, Notes: r.Notes, SSIM: r.SSIM, Scoring: r.Scoring, KeyBytes: r.KeyBytes, Score: r.Score, Scenes: r.Scenes, Rungs: r.Rungs}
 }
 
 // Report returns the result with every number within its range, and only text that is safe to store and show.
@@ -159,6 +160,9 @@ func (r Result) Report(maxBytes int64) (encode.Report, error) {
 	for _, s := range r.Scenes[:min(len(r.Scenes), mostScenes)] {
 		report.Scenes = append(report.Scenes, plan.Scene{Start: within(s.Start, longest.Seconds()), Frames: within(s.Frames, mostFrames),
 			CRF: within(s.CRF, worstCRF), Bytes: within(s.Bytes, maxBytes), Score: within(s.Score, ffmpeg.MaxScore)})
+	}
+	for _, bytes := range r.Rungs[:min(len(r.Rungs), spec.MaxRungs)] {
+		report.Rungs = append(report.Rungs, within(bytes, maxBytes))
 	}
 	for _, foreign := range r.Notes[:min(len(r.Notes), mostNotes)] {
 		n, ok := note.Rebuild(foreign)

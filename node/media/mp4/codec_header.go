@@ -2,6 +2,7 @@ package mp4
 
 import (
 	"io"
+	"slices"
 
 	"malla/node/media/internal/binio"
 	"malla/node/media/videocodec"
@@ -30,10 +31,14 @@ func sampleDescriptions(moov loadedBox) loadedBox {
 
 // videoConfig returns the first decoder configuration of H.264, H.265 or AV1 in an stsd box.
 func videoConfig(stsd loadedBox) (kind string, config []byte) {
+	return firstConfig(stsd, "avcC", "hvcC", "av1C")
+}
+
+func firstConfig(stsd loadedBox, kinds ...string) (kind string, config []byte) {
 	const beforeEntries = 8 // bytes
 	for _, entry := range stsd.after(beforeEntries).children {
 		for kind, config := range entry.after(videoEntrySize).children {
-			if kind == "avcC" || kind == "hvcC" || kind == "av1C" {
+			if slices.Contains(kinds, kind) {
 				return kind, config
 			}
 		}

@@ -1,0 +1,189 @@
+package plan
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+)
+
+// A Ladder decides about the rungs of a video for a web site. The plan's [Video] is the highest, and the others are
+// scaled from it. Its methods are pure.
+type Ladder struct{ video Video }
+
+// Ladder returns the ladder of a video. It has no rungs unless the format is one.
+func (v Video) Ladder() Ladder { return Ladder{v} }
+
+// IsLadder reports whether the video is the highest rung of a ladder.
+func (v Video) IsLadder() bool { return v.isLadder }
+
+var usualHeights = []int{2160, 1440, 1080, 720, 540, 360, 240}
+
+const (
+	tallestH264 = 1080 // by default; many devices decode no more
+	nextHeight  = 0.85 // a usual rung has at most this share of the highest one's height
+	leastSide   = 64   // pixels of a lower rung; see [svtMinSide]
+)
+
+// heightOf returns the height of the smallest 16:9 frame that holds f, upright or not.
+func heightOf(f Frame) int {
+	return max(min(f.Width, f.Height), int(math.Round(float64(max(f.Width, f.Height))*9/16)))
+}
+
+// fitted returns f scaled down to a height as in [heightOf].
+func fitted(f Frame, height int) Frame {
+	scale := float64(height) / float64(max(1, heightOf(f)))
+	if scale >= 1 {
+		return f
+	}
+	even := func(n int) int { return max(2, 2*int(math.Round(float64(n)*scale/2))) }
+	return Frame{even(f.Width), even(f.Height), f.FPS}
+}
+
+// tallest returns the height above which the ladder has no rung.
+func (l Ladder) tallest() int {
+	switch listed := l.video.ListedHeights(); {
+	case listed != nil:
+		return listed[0]
+	case l.video.Codec.ID == spec.X264.ID:
+		return tallestH264
+	}
+	return usualHeights[0]
+}
+
+// candidates returns the rungs before samples have shown anything, each with its highest bit rate.
+func (l Ladder) candidates() []spec.Rung {
+	top, heights := min(heightOf(l.video.Out), l.tallest()), l.video.ListedHeights()
+	below := top - 1
+	if heights == nil {
+		heights, below = usualHeights, int(nextHeight*float64(top))
+	}
+	rungs := []spec.Rung{l.unsampled(top)}
+	for _, height := range heights {
+		f := fitted(l.video.Out, height)
+		if height <= below && min(f.Width, f.Height) >= leastSide {
+			rungs = append(rungs, l.unsampled(height))
+		}
+	}
+	return rungs
+}
+
+// efficiency is the share of H.264's bits that a codec needs.
+var efficiency = map[string]float64{spec.X265.ID: 0.7, spec.VP9.ID: 0.7, spec.AnyAV1: 0.6}
+
+// unsampled returns a rung whose limit is about a quarter above the average in Apple's example ladder.
+func (l Ladder) unsampled(height int) spec.Rung {
+	const fullHDRate, fullHD, usualFPS = 9_750_000, 1920 * 1080, 30
+	f := fitted(l.video.Out, height)
+	rate := fullHDRate * math.Pow(float64(f.Width*f.Height)/fullHD, 0.9) * math.Sqrt(max(1, f.FPS/usualFPS))
+	rate = max(rate*cmp.Or(efficiency[l.video.Codec.ID], 1), 2*spec.LeastVideoRate)
+	return spec.Rung{Height: height, MaxBitrate: min(wholeKilobits(rate), cmp.Or(l.video.MaxBitrate, spec.MostVideoRate))}
+}
+
+func wholeKilobits(rate float64) int { return 1000 * int(math.Round(rate/1000)) }
+
+// Videos returns the video of each rung, the highest first.
+func (l Ladder) Videos() (all []Video) {
+	for i, rung := range l.video.Rungs {
+		v := l.video
+		v.MaxBitrate, v.Rungs = rung.MaxBitrate, []spec.Rung{rung}
+		if i > 0 {
+			v.Out = fitted(v.Out, rung.Height)
+		}
+		all = append(all, v)
+	}
+	return all
+}
+
+// Weight returns how many times more pixels are encoded than the video has. It is 1 without a ladder.
+func (l Ladder) Weight() float64 {
+	var all int64
+	for _, v := range l.Videos() {
+		all += v.Pixels()
+	}
+	return max(1, float64(all)/float64(max(1, l.video.Pixels())))
+}
+
+// A RungSample is what a sample has taken in each of the candidates.
+type RungSample struct {
+	Frames int64
+	Bytes  []int64
+}
+
+const (
+	limitOverMean = 1.6     // so that a segment, which can also empty the buffer, stays below twice the average
+	leastLimit    = 0.25    // share of the unsampled limit that a rung keeps, for motion that the samples have missed
+	rungStep      = 1.5     // least factor between the bit rates of neighbours
+	anyLine       = 250_000 // bits/s below which a lower rung helps nobody, since the audio stays the same
+)
+
+// Choose returns the rungs for a film with these samples. It keeps those that the user has listed, the highest, and at
+// least one more.
+func (l Ladder) Choose(samples []RungSample) (chosen []spec.Rung) {
+	all := l.video.Rungs
+	samples = slices.DeleteFunc(slices.Clone(samples), func(s RungSample) bool { return s.Frames == 0 || len(s.Bytes) != len(all) })
+	if len(samples) == 0 {
+		return all
+	}
+	above := math.Inf(1) // bits/s of the last chosen rung
+	for i, rung := range all {
+		var rates []float64
+		for _, s := range samples {
+			rates = append(rates, 8*float64(s.Bytes[i])*l.video.rate()/float64(s.Frames))
+		}
+		limit := limitFor(rates, float64(rung.MaxBitrate))
+		mean := meanBelow(rates, limit)
+		isUseful := mean*rungStep <= above && above > anyLine
+		isOnlyChoice := len(chosen) == 1 && i == len(all)-1
+		if isUseful || isOnlyChoice || l.video.ListedHeights() != nil {
+			chosen, above = append(chosen, spec.Rung{Height: rung.Height, MaxBitrate: wholeKilobits(limit)}), mean
+		}
+	}
+	return chosen
+}
+
+// limitFor returns the highest limit up to most that is limitOverMean times the mean which it leaves.
+func limitFor(rates []float64, most float64) float64 {
+	limit := most
+	for range 20 {
+		limit = min(limit, limitOverMean*meanBelow(rates, limit))
+	}
+	return max(limit, leastLimit*most, min(most, spec.LeastVideoRate))
+}
+
+func meanBelow(rates []float64, limit float64) (mean float64) {
+	for _, rate := range rates {
+		mean += min(rate, limit) / float64(len(rates))
+	}
+	return mean
+}
+
+// WithRungs returns the plan for the rungs that [Ladder.Choose] has returned.
+func (p Plan) WithRungs(rungs []spec.Rung) Plan {
+	r := p.Request
+	r.Video.Rungs = rungs
+	return p.With(r)
+}
+
+// ForRungSamples returns the plan that encodes the samples of a ladder. A fast preset predicts the sizes well enough.
+func (p Plan) ForRungSamples() Plan {
+	const fast = "veryfast"
+	r := p.Request
+	if r.Video.Speed() > slices.Index(spec.Presets, fast) {
+		r.Video.Preset = fast
+	}
+	return p.With(r)
+}
+
+// notes tells which of the listed rungs the ladder lacks.
+func (l Ladder) notes() (all []note.Note) {
+	for _, height := range l.video.ListedHeights() {
+		if height > heightOf(l.video.Out)+1 {
+			all = append(all, note.RungTooHigh.With(strconv.Itoa(height), strconv.Itoa(heightOf(l.video.Out))))
+		}
+	}
+	return all
+}
