@@ -11,7 +11,7 @@ import (
 
 // AppsCmd manages app passwords.
 type AppsCmd struct {
-	List    AppsListCmd    `cmd:"" default:"1" help:"List your apps."`
+	List    AppsListCmd    `cmd:"" default:"withargs" help:"List your apps."`
 	Add     AppsAddCmd     `cmd:"" help:"Create an app password and print it once."`
 	Connect AppsConnectCmd `cmd:"" help:"Sign in a Jellyfin app with its Quick Connect code."`
 	Rm      TokensRmCmd    `cmd:"" help:"Revoke app passwords on all nodes."`

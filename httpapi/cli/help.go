@@ -52,7 +52,10 @@ func Parse(parser *kong.Kong, args []string) (*kong.Context, error) {
 
 // parseError adds to an error of the parser what to run instead.
 func parseError(program *kong.Node, args []string, err error) error {
-	if subcommand(program, args[0]) != nil {
+	if command := subcommand(program, args[0]); command != nil {
+		if len(args) > 1 && isMistyped(command, args[1]) {
+			err = fmt.Errorf("unexpected argument %s, expected one of: %s", args[1], strings.Join(subcommandNames(command), ", "))
+		}
 		return Usage("%w\nfor help, run: malla help %s", err, args[0])
 	}
 	for command, words := range synonyms {
@@ -61,6 +64,20 @@ func parseError(program *kong.Node, args []string, err error) error {
 		}
 	}
 	return Usage("%w\nfor a list of commands, run: malla help", err)
+}
+
+// isMistyped reports whether word stands where only a subcommand of group can, and is none. The parser suggests nothing there if
+// the default subcommand accepts flags, as in "malla tokens --json".
+func isMistyped(group *kong.Node, word string) bool {
+	onlyFlags := group.DefaultCmd != nil && len(group.DefaultCmd.Positional) == 0
+	return onlyFlags && !strings.HasPrefix(word, "-") && subcommand(group, word) == nil
+}
+
+func subcommandNames(group *kong.Node) (names []string) {
+	for _, c := range group.Leaves(true) {
+		names = append(names, c.Name)
+	}
+	return names
 }
 
 // helpCmd prints help.

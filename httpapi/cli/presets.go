@@ -8,7 +8,7 @@ import (
 
 // PresetsCmd manages presets.
 type PresetsCmd struct {
-	List   PresetsListCmd   `cmd:"" default:"1" help:"List the presets that you can use."`
+	List   PresetsListCmd   `cmd:"" default:"withargs" help:"List the presets that you can use."`
 	Save   PresetsSaveCmd   `cmd:"" help:"Save a format with options under a name."`
 	Rename PresetsRenameCmd `cmd:"" help:"Rename a preset."`
 	Rm     PresetsRmCmd     `cmd:"" help:"Delete presets."`

@@ -15,7 +15,7 @@ import (
 
 // RulesCmd manages rules.
 type RulesCmd struct {
-	List   RulesListCmd   `cmd:"" default:"1" help:"List your rules."`
+	List   RulesListCmd   `cmd:"" default:"withargs" help:"List your rules."`
 	Add    RulesAddCmd    `cmd:"" help:"Show what a rule would do, and add it."`
 	Show   RulesShowCmd   `cmd:"" help:"Show the remaining work and the problems of a rule."`
 	Pause  RulesPauseCmd  `cmd:"" help:"Stop a rule, and keep its versions."`

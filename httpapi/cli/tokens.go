@@ -12,7 +12,7 @@ import (
 
 // TokensCmd manages API tokens for scripts.
 type TokensCmd struct {
-	List TokensListCmd `cmd:"" default:"1" help:"List your tokens."`
+	List TokensListCmd `cmd:"" default:"withargs" help:"List your tokens."`
 	Add  TokensAddCmd  `cmd:"" help:"Create a token and print it once."`
 	Rm   TokensRmCmd   `cmd:"" help:"Revoke tokens on all nodes."`
 }
@@ -115,7 +115,7 @@ func (c TokensRmCmd) Run(env *Env, s *session) error {
 
 // SessionsCmd lists and ends login sessions.
 type SessionsCmd struct {
-	List SessionsListCmd `cmd:"" default:"1" help:"List your sessions."`
+	List SessionsListCmd `cmd:"" default:"withargs" help:"List your sessions."`
 	End  SessionsEndCmd  `cmd:"" help:"End other sessions."`
 }
 

@@ -10,7 +10,7 @@ import (
 
 // WebhooksCmd manages webhooks.
 type WebhooksCmd struct {
-	List       WebhooksListCmd       `cmd:"" default:"1" help:"List your webhooks."`
+	List       WebhooksListCmd       `cmd:"" default:"withargs" help:"List your webhooks."`
 	Add        WebhooksAddCmd        `cmd:"" help:"Have events sent to an address, and print the secret once."`
 	Deliveries WebhooksDeliveriesCmd `cmd:"" help:"List the newest deliveries of a webhook."`
 	Test       WebhooksTestCmd       `cmd:"" help:"Send a test event."`
