@@ -177,7 +177,7 @@ func (c *call) ReadJSON(v any) error { return c.ReadLongJSON(v, api.MaxJSON) }
 
 // ReadLongJSON is like ReadJSON for a body of up to limit bytes.
 func (c *call) ReadLongJSON(v any, limit int64) error {
-	body, err := c.ReadBody(limit)
+	body, err := endpoint.ReadJSONText(c, limit)
 	if err != nil {
 		return err
 	}

@@ -190,8 +190,8 @@ func (c call) loginForm() (k api.Credentials, code string, err error) {
 			return k, "", err
 		}
 	default:
-		var ask api.SignIn
-		if err := c.ReadJSON(&ask); err != nil {
+		ask, err := c.loginJSON()
+		if err != nil {
 			return k, "", err
 		}
 		form = url.Values{"username": {ask.Username}, "password": {ask.Password}, "code": {ask.Code}}
@@ -202,6 +202,21 @@ func (c call) loginForm() (k api.Credentials, code string, err error) {
 		}
 	}
 	return api.Credentials{Username: form.Get("username"), Password: form.Get("password")}, form.Get("code"), nil
+}
+
+// loginJSON reads a sign-in from JSON. Unlike other requests it may be in Latin-1 without saying so, because scripts
+// that created their account that way must still sign in.
+func (c call) loginJSON() (ask api.SignIn, err error) {
+	body, err := c.ReadBody(api.MaxJSON)
+	if err != nil {
+		return ask, err
+	}
+	text, err := endpoint.JSONToUTF8(body, c.R().Header)
+	if err != nil {
+		text = []byte(auth.Latin1ToUTF8(string(body)))
+	}
+	err = endpoint.ReadObject(text, &ask)
+	return ask, err
 }
 
 // parseMultipart parses a multipart form that is already in memory.

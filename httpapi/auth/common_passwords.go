@@ -19,7 +19,7 @@ import (
 // CheckNewPassword is like [CheckPassword], but also rejects common passwords and those based on
 // the user name. It is not applied to existing passwords.
 func CheckNewPassword(field, password, user string) error {
-	if err := CheckPassword(field, password); err != nil {
+	if err := checkHashable(field, password); err != nil {
 		return err
 	}
 	if isCommon(password, user, "malla") {

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -78,10 +79,18 @@ func CheckPassword(field, password string) error {
 	return nil
 }
 
+// checkHashable is like [CheckPassword], and also refuses a password that lost characters on its way; see [spellings].
+func checkHashable(field, password string) error {
+	if strings.ContainsRune(password, utf8.RuneError) { // or an invalid byte
+		return state.InvalidField(field, "has a character that was lost in another encoding: send the password in UTF-8")
+	}
+	return CheckPassword(field, password)
+}
+
 // Hash returns the PHC string of a password. It returns a Busy error if the queue is full, and an
-// Invalid error if [CheckPassword] fails.
+// Invalid error if [CheckPassword] fails or the password has U+FFFD.
 func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
-	if err := CheckPassword("password", password); err != nil {
+	if err := checkHashable("password", password); err != nil {
 		return "", err
 	}
 	if err := p.queue.acquire(ctx, networkIn(ctx)); err != nil {
@@ -102,7 +111,8 @@ func (p *Passwords) RecentlyVerified(phc, password string) bool {
 // Check reports whether password matches the PHC string. An empty string stands for an unknown
 // user: it never matches, and takes as long as a wrong password.
 func (p *Passwords) Check(ctx context.Context, phc, password string) (bool, error) {
-	if CheckPassword("password", password) != nil {
+	text := Latin1ToUTF8(password)
+	if CheckPassword("password", text) != nil {
 		return false, nil // no account can have this password
 	}
 	known := phc != ""
@@ -123,8 +133,10 @@ func (p *Passwords) Check(ctx context.Context, phc, password string) (bool, erro
 	if p.RecentlyVerified(phc, password) { // another request verified it while we waited
 		return true, nil
 	}
-	got := derive(password, salt, cost, uint32(len(want)))
-	if !known || subtle.ConstantTimeCompare(got, want) != 1 {
+	matches := slices.ContainsFunc(spellings(text), func(one string) bool {
+		return subtle.ConstantTimeCompare(derive(one, salt, cost, uint32(len(want))), want) == 1
+	})
+	if !known || !matches {
 		return false, nil
 	}
 	p.correct.add(phc, password)

@@ -11,7 +11,7 @@ import (
 	"malla/cluster/state"
 )
 
-// ReadObject decodes a JSON object like [Exchange.ReadJSON]. Fields missing from body keep their
+// ReadObject decodes a JSON object like [Exchange.ReadJSON]. body is from [ReadJSONText]. Fields missing from it keep their
 // values.
 func ReadObject(body []byte, v any) error {
 	var fields map[string]json.RawMessage

@@ -44,9 +44,9 @@ type Exchange interface {
 	Sent() int64         // bytes of the response body so far
 	Status() int         // 0 until the response has started
 
-	Body() io.Reader // for [Uploads]: its errors are blamed on the client
-	ReadBody(limit int64) ([]byte, error)
-	ReadJSON(v any) error // rejects unknown fields
+	Body() io.Reader                      // for [Uploads]: its errors are blamed on the client
+	ReadBody(limit int64) ([]byte, error) // for JSON, see [ReadJSONText]
+	ReadJSON(v any) error                 // rejects unknown fields
 	ReadLongJSON(v any, limit int64) error
 	SendJSON(v any) error
 	SendText(kind string, body []byte) // compressed if worthwhile

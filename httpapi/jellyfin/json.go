@@ -9,14 +9,15 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 )
 
 // Jellyfin converts between JSON's scalar types, and apps rely on that. Request bodies therefore use the types of this file.
 
 // readJSON decodes the body, if there is one. Names match in any case, and unknown ones are ignored.
 func (c *call) readJSON(v any) error {
-	body, err := c.ReadBody(maxBody)
-	if body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))); err != nil || len(body) == 0 {
+	body, err := endpoint.ReadJSONText(c.Request, maxBody)
+	if err != nil || len(bytes.TrimSpace(body)) == 0 {
 		return err
 	}
 	if err := json.Unmarshal(body, v); err != nil {

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"bytes"
 	"encoding/json"
 	"strings"
 	"time"
@@ -33,7 +32,7 @@ func namesCutOff(body []byte) bool {
 	var fields struct {
 		CutOff *json.RawMessage `json:"cut_off"`
 	}
-	return json.Unmarshal(bytes.TrimPrefix(body, []byte("\ufeff")), &fields) == nil && fields.CutOff != nil
+	return json.Unmarshal(body, &fields) == nil && fields.CutOff != nil
 }
 
 // cutOffFor returns the cut-off after offline mode was turned on or off.

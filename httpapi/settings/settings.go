@@ -34,7 +34,7 @@ const settingsTries = 5
 
 // changeSettings updates the settings that the request names.
 func (c call) changeSettings() error {
-	body, err := c.ReadBody(api.MaxJSON)
+	body, err := endpoint.ReadJSONText(c, api.MaxJSON)
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
+	"malla/node/media/charset"
 )
 
 // New returns the routes of the Subsonic API.
@@ -154,7 +155,9 @@ func addArguments(args url.Values, text string) error {
 			return state.Errorf(state.Invalid, "the arguments cannot be read")
 		}
 		for name, values := range read {
-			args[name] = append(args[name], values...)
+			for _, value := range values {
+				args.Add(name, charset.EnsureUTF8(value)) // the state would store U+FFFD
+			}
 		}
 	}
 	return nil

@@ -263,3 +263,11 @@ func TestFilmsPlayInApps(t *testing.T) {
 		}
 	}
 }
+
+func TestCharsetOfArgumentsMayBeLatin1(t *testing.T) {
+	_, ids, ask := songsOfApps(t, "one")
+	made, _ := ask("createPlaylist", "name", "Canciones de ni\xf1os", "songId", ids[0])["playlist"].(map[string]any)
+	if want := "Canciones de niños"; made["name"] != want {
+		t.Errorf("got the playlist %v, want the name %q", made, want)
+	}
+}

@@ -24,6 +24,10 @@ export const messages = {
   '%s is the last administrator: make another user an administrator first': '{1} es el último administrador: nombra antes a otro',
   'must be a different user': 'debe ser otro usuario',
   'must be 3 to 32 letters, digits, dots, dashes or underscores': 'debe tener de 3 a 32 letras, dígitos, puntos, guiones o guiones bajos',
+  'has a character that was lost in another encoding: send the password in UTF-8':
+    'tiene un carácter que se perdió en otra codificación: envía la contraseña en UTF-8',
+  'is not valid UTF-8: send UTF-8, with Content-Type: application/json; charset=utf-8':
+    'no es UTF-8 válido: envía UTF-8, con Content-Type: application/json; charset=utf-8',
   'is too common and easy to guess: use three or four unrelated words, or a password manager':
     'es demasiado común y fácil de adivinar: usa tres o cuatro palabras sin relación, o un gestor de contraseñas',
   'must have at least %d characters': 'debe tener al menos {1} caracteres',
