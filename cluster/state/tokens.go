@@ -21,10 +21,18 @@ const (
 	TokenRead       TokenScope = "read"       // browse and download
 	TokenUpload     TokenScope = "upload"     // add files
 	TokenConvert    TokenScope = "convert"    // convert files and manage conversions
+	TokenLinks      TokenScope = "links"      // manage public links, as far as its other scopes reach; since [PreserveLevel]
+	TokenWebhooks   TokenScope = "webhooks"   // manage the webhooks that it has added; since [PreserveLevel]
 	TokenBackup     TokenScope = "backup"     // download backups and nothing else; for administrators
 	TokenApps       TokenScope = "apps"       // read and play in apps, with a password derived from the token's ID; since [PlaceLevel]
 	TokenFiles      TokenScope = "files"      // with TokenApps: also change files and folders
 	TokenEverything TokenScope = "everything" // all that the user may do, except sign-in settings and backups
+)
+
+// The scopes that give access to the library, and those that pass it on to others.
+var (
+	libraryScopes    = []TokenScope{TokenRead, TokenUpload, TokenConvert, TokenEverything}
+	publishingScopes = []TokenScope{TokenLinks, TokenWebhooks}
 )
 
 // backupLevel is the first format level with backup tokens.
@@ -54,6 +62,10 @@ func (x *Token) MayBackUp() bool {
 	return slices.Contains(x.Scopes, TokenBackup) || x.Level < backupLevel && slices.Contains(x.Scopes, TokenEverything)
 }
 
+func (x *Token) hasAny(scopes []TokenScope) bool {
+	return slices.ContainsFunc(x.Scopes, func(s TokenScope) bool { return slices.Contains(scopes, s) })
+}
+
 // Active reports whether the token is unexpired at the given time.
 func (x *Token) Active(now time.Time) bool { return x.ExpiresAt.IsZero() || now.Before(x.ExpiresAt) }
 
@@ -79,6 +91,9 @@ type AddToken struct {
 }
 
 func (c AddToken) level() int {
+	if c.hasAny(publishingScopes) {
+		return PreserveLevel
+	}
 	if c.NoTrash {
 		return DurableLevel
 	}
@@ -129,12 +144,17 @@ func (x *Token) check() error {
 		return InvalidField("name", "must have 1 to %d bytes: say what the token is for", MaxNameLen)
 	}
 	if len(x.Scopes) == 0 {
-		return InvalidField("scopes", "is empty: name at least one of read, upload, convert, backup, everything")
+		return InvalidField("scopes", "is empty: name at least one of read, upload, convert, links, webhooks, backup, everything")
 	}
+	known := slices.Concat(libraryScopes, publishingScopes, []TokenScope{TokenBackup, TokenApps, TokenFiles})
 	for _, s := range x.Scopes {
-		if !slices.Contains([]TokenScope{TokenRead, TokenUpload, TokenConvert, TokenBackup, TokenApps, TokenFiles, TokenEverything}, s) {
-			return InvalidField("scopes", "%q: want read, upload, convert, backup or everything", s)
+		if !slices.Contains(known, s) {
+			return InvalidField("scopes", "%q: want read, upload, convert, links, webhooks, backup or everything", s)
 		}
+	}
+	// Such a token could do nothing. Worse, older versions take a token without any scope that they know for a sign-in.
+	if x.hasAny(publishingScopes) && !x.hasAny(libraryScopes) {
+		return InvalidField("scopes", "links and webhooks only pass on what the token may do itself: add read, upload or convert")
 	}
 	if !x.Active(x.CreatedAt) {
 		return InvalidField("days", "must be at least 1, or 0 for a token that does not expire")
@@ -142,7 +162,7 @@ func (x *Token) check() error {
 	return nil
 }
 
-// RemoveToken revokes an API token on every node, and the logins that were made with it.
+// RemoveToken revokes an API token on every node, and the logins and webhooks that end with it.
 type RemoveToken struct {
 	User UserID  `json:"user"`
 	ID   TokenID `json:"id"`
@@ -157,10 +177,20 @@ func (c RemoveToken) apply(t *tx) (string, error) {
 	}
 	for _, one := range collect(tokens.Each(t.records, "user", key(string(c.User)))) {
 		if one.ID == x.ID || one.Parent != "" && one.Parent == x.ID {
-			tokens.drop(t, one)
+			t.dropToken(one)
 		}
 	}
 	return string(x.ID), nil
+}
+
+// dropToken removes a token with its webhooks.
+func (t *tx) dropToken(x *Token) {
+	for _, w := range slices.Collect(t.view().WebhooksOf(x.User)) {
+		if w.Token != "" && w.Token == x.ID {
+			t.dropWebhook(w)
+		}
+	}
+	tokens.drop(t, x)
 }
 
 // dropTokens revokes all of a user's tokens, and also the webhooks, which whoever had their access could have added.

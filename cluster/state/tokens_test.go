@@ -101,3 +101,40 @@ func TestTokenNeedsTheBackupScopeUnlessItIsOlder(t *testing.T) {
 		}
 	}
 }
+
+func TestTokenForLinksOrWebhooksNeedsItsLevelAndAnotherScope(t *testing.T) {
+	st := upgraded(t)
+	for _, scope := range []TokenScope{TokenLinks, TokenWebhooks} {
+		c := readToken("u1", string(scope))
+		for _, scopes := range [][]TokenScope{{scope}, {scope, TokenBackup}, {TokenLinks, TokenWebhooks}} {
+			c.Scopes = scopes
+			st.refused(c, Invalid)
+		}
+		c.Scopes = []TokenScope{scope, TokenUpload}
+		expectSame(t, "level", c.level(), PreserveLevel)
+		st.ok(c)
+	}
+}
+
+func TestTokenEndsItsWebhooks(t *testing.T) {
+	st := upgraded(t)
+	hook := func(id WebhookID, token TokenID) AddWebhook {
+		return AddWebhook{Webhook{ID: id, Owner: "u1", Events: EventTypes, Secret: []byte("s"), Token: token}}
+	}
+	brief := readToken("u1", "brief")
+	brief.ExpiresAt = now.Add(time.Hour)
+	for _, c := range []AddToken{brief, readToken("u1", "revoked"), readToken("u1", "kept")} {
+		st.ok(c)
+		st.ok(hook(WebhookID(c.ID), c.ID))
+	}
+	st.ok(hook("own", ""))
+	expectSame(t, "level", hook("w", "kept").level(), PreserveLevel)
+
+	st.ok(RemoveToken{User: "u1", ID: "revoked"})
+	st.refused(hook("late", "revoked"), Denied)
+	st.ok(Sweep{Limit: 10, At: now.Add(2 * time.Hour)})
+	for id, want := range map[WebhookID]bool{"brief": false, "revoked": false, "kept": true, "own": true} {
+		_, there := st.s.View().Webhook(id)
+		expectSame(t, "the webhook "+string(id)+" exists", there, want)
+	}
+}

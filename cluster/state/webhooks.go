@@ -41,6 +41,8 @@ type Webhook struct {
 	Secret    []byte      `json:"secret"`
 	CreatedAt time.Time   `json:"created_at"`
 
+	Token TokenID `json:"token,omitempty"` // the token without full access that added it, and with which it ends; since [PreserveLevel]
+
 	Last    uint64   `json:"last,omitempty"`    // number of its newest delivery
 	Dropped int      `json:"dropped,omitempty"` // events for which the backlog had no room
 	Down    []NodeID `json:"down,omitempty"`    // the nodes that were down when it last heard of them
@@ -62,6 +64,9 @@ type AddWebhook struct {
 }
 
 func (c AddWebhook) level() int {
+	if c.Webhook.Token != "" {
+		return PreserveLevel
+	}
 	if c.Webhook.Rest != (Rest{}) {
 		return FilmLevel
 	}
@@ -75,6 +80,8 @@ func (c AddWebhook) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such user")
 	case w.ID == "" || len(w.Secret) == 0 || webhooks.Get(t.records, "id", key(string(w.ID))) != nil:
 		return "", Errorf(Invalid, "a webhook needs a new id and a secret")
+	case w.Token != "" && tokens.Get(t.records, "id", key(string(w.Token))) == nil:
+		return "", Errorf(Denied, "this token has been revoked: create a new one")
 	case len(slices.Collect(t.view().WebhooksOf(w.Owner))) >= MaxWebhooks:
 		return "", Errorf(Full, "you have %d webhooks already: delete one", MaxWebhooks)
 	}

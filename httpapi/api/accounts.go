@@ -238,7 +238,7 @@ type InvitationList struct {
 type ScriptToken struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
-	Scopes    []string  `json:"scopes"` // read, upload, convert, backup, everything
+	Scopes    []string  `json:"scopes"` // read, upload, convert, links, webhooks, backup, everything
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // omitted if the token never expires
 	UsedAt    time.Time `json:"used_at,omitzero"`    // last use, accurate to a few hours

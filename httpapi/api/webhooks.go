@@ -24,6 +24,9 @@ type Webhook struct {
 	Pending   int       `json:"pending"`           // deliveries
 	Dropped   int       `json:"dropped,omitempty"` // events that were lost because too many deliveries were pending
 	Stopped   bool      `json:"stopped,omitempty"` // the receiver has answered 410; a test or a repeated delivery starts it again
+
+	Token     string    `json:"token,omitempty"`     // name of the API token with which it ends, if one without full access has added it
+	ExpiresAt time.Time `json:"expires_at,omitzero"` // when that token expires
 }
 
 // WebhookList has the caller's webhooks, oldest first.

@@ -26,6 +26,7 @@ allow. Pass it to malla in MALLA_TOKEN, and to other programs as a bearer token.
     MALLA_TOKEN=$(cat ~/.camera-token) malla put --server https://media.example.org /sd-card
     malla tokens rm camera
 
+    malla tokens add site --scope read,upload,convert,links,webhooks > ~/.site-token
     malla tokens add nightly --scope backup > ~/.backup-token
 
 Tokens expire after a year, or after --days. They are also revoked when you change your
@@ -61,7 +62,7 @@ func orNever(t time.Time) string {
 type TokensAddCmd struct {
 	Remote
 	Name  string   `arg:"" help:"Name of the token, such as its purpose."`
-	Scope []string `enum:"read,upload,convert,backup,everything" default:"read" help:"Permissions of the token: read, upload, convert, backup (only malla backup, for administrators), or everything (all that you may do, except passwords, sessions, tokens, accounts and backups)."`
+	Scope []string `enum:"read,upload,convert,links,webhooks,backup,everything" default:"read" help:"Permissions of the token: read, upload, convert, links (with read, or with upload for upload links), webhooks, backup (only malla backup, for administrators), or everything (all that you may do, except passwords, sessions, tokens, accounts and backups)."`
 	Days  int      `default:"365" help:"Days until the token expires; 0 for never."`
 
 	PasswordStdin bool `help:"Read your password from standard input. Required if you logged in more than 15 minutes ago."`

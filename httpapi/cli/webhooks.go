@@ -63,6 +63,9 @@ func (c WebhooksAddCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(w)
 	}
+	if w.Token != "" {
+		fmt.Fprintf(env.Stderr, "The webhook is deleted when the token %s expires or is revoked.\n", sanitize(w.Token))
+	}
 	fmt.Fprintln(env.Stderr, "Give the secret to the receiver now: it will not be shown again.")
 	return table(env.Stdout, [][]string{{"WEBHOOK", w.ID}, {"SECRET", w.Secret}})
 }

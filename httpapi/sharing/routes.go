@@ -130,12 +130,12 @@ func (s *Server) Routes() []endpoint.Group {
 			Method: "POST",
 			Path:   "/share/:ref",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.PublicLinks,
 			Handle: s.handle(call.share),
 			Doc: doc{
 				ID:    "shareMedia",
 				Text:  "Create a link to a file",
-				More:  "Only this response has `url`, the direct link to the file, and `page`, the link to its web page.",
+				More:  "Only this response has `url`, the direct link to the file, and `page`, the link to its web page. A token needs `read` too.",
 				With:  with{openapi.Query("minutes", "Minutes until it expires: 1 to 10080, 60 by default", 0)},
 				Gives: api.Shared{},
 			},
@@ -144,7 +144,7 @@ func (s *Server) Routes() []endpoint.Group {
 			Method: "GET",
 			Path:   "/shares",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.PublicLinks,
 			Handle: s.handle(call.listShares),
 			Doc: doc{
 				ID:    "listShares",
@@ -157,13 +157,14 @@ func (s *Server) Routes() []endpoint.Group {
 			Method: "POST",
 			Path:   "/shares",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.PublicLinks,
 			Handle: s.handle(call.makeShare),
 			Doc: doc{
 				ID:   "addShare",
 				Text: "Create a link of any kind",
 				More: "Send `media` (names, paths or ids), `album` or `playlist` (an id), or `inbox`: `true` to receive files. " +
-					"Only this response has `page`, `url`, and `feed`, which is the address for podcast apps.",
+					"Only this response has `page`, `url`, and `feed`, which is the address for podcast apps. " +
+					"A token needs `read` too, or `upload` for an `inbox`.",
 				Takes: api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Title: new("For Carl"), Downloads: new(3)}},
 				Gives: api.Share{},
 			},
@@ -172,7 +173,7 @@ func (s *Server) Routes() []endpoint.Group {
 			Method: "PATCH",
 			Path:   "/shares/:id",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.PublicLinks,
 			Handle: s.handle(call.changeShare),
 			Doc: doc{
 				ID:    "changeShare",
@@ -185,7 +186,7 @@ func (s *Server) Routes() []endpoint.Group {
 			Method: "DELETE",
 			Path:   "/shares/:id",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.PublicLinks,
 			Handle: s.handle(call.unshare),
 			Doc: doc{
 				ID:   "removeShare",

@@ -15,6 +15,9 @@ import (
 // share creates a public link to the caller's item, valid for ?minutes= (default 60). For
 // compatibility, the value is clamped to between one minute and seven days.
 func (c call) share() error {
+	if err := c.checkLinkScope(state.OneItem); err != nil {
+		return err
+	}
 	m, err := c.Library().Own(c.Param("ref"))
 	if err != nil {
 		return err
@@ -42,6 +45,17 @@ func (c call) share() error {
 	})
 }
 
+// checkLinkScope refuses a token that may not do itself what a link of that kind lets visitors do.
+func (c call) checkLinkScope(kind state.Scope) error {
+	if kind == state.Inbox && c.Caller().CheckScope(auth.Upload) != nil {
+		return state.Errorf(state.Denied, "this link lets others upload, so the token needs the scope upload too: create one with both")
+	}
+	if kind != state.Inbox && c.Caller().CheckScope(auth.Read) != nil {
+		return state.Errorf(state.Denied, "this link lets others download, so the token needs the scope read too: create one with both")
+	}
+	return nil
+}
+
 // makeShare creates a public link of any kind.
 func (c call) makeShare() error {
 	var ask api.NewShare
@@ -51,6 +65,9 @@ func (c call) makeShare() error {
 	now := c.Env.Now().UTC()
 	s := state.Share{Owner: c.UserID(), CreatedAt: now, ExpiresAt: now.Add(state.MaxShareTime)}
 	if err := c.Library().Link(&s, library.LinkTarget{Media: ask.Media, Album: ask.Album, Playlist: ask.Playlist, Inbox: ask.Inbox}); err != nil {
+		return err
+	}
+	if err := c.checkLinkScope(s.Scope); err != nil {
 		return err
 	}
 	if err := c.applyShareTerms(&s, ask.ShareTerms); err != nil {
@@ -125,6 +142,9 @@ func (c call) changeShare() error {
 	for s := range c.View().SharesOf(c.UserID()) {
 		if s.ID != state.ShareID(c.Param("id")) {
 			continue
+		}
+		if err := c.checkLinkScope(s.Scope); err != nil {
+			return err
 		}
 		changed := *s
 		if err := c.applyShareTerms(&changed, ask); err != nil {

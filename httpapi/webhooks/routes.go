@@ -7,7 +7,7 @@ import (
 	"malla/httpapi/openapi"
 )
 
-// New returns the routes. A token needs full access for all of them: a webhook outlasts it, and its URL may hold a password.
+// New returns the routes.
 func New(env endpoint.Env) endpoint.Group {
 	handle := func(serve func(call) error) func(endpoint.Request) error {
 		return func(c endpoint.Request) error { return serve(call{c, env}) }
@@ -18,7 +18,7 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "GET",
 			Path:   "/webhooks",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.list),
 			Doc: doc{
 				ID:    "listWebhooks",
@@ -30,12 +30,13 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "POST",
 			Path:   "/webhooks",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.add),
 			Doc: doc{
-				ID:    "addWebhook",
-				Text:  "Have events sent to an address",
-				More:  "Only this response has the `secret`. Requests follow the Standard Webhooks specification.",
+				ID:   "addWebhook",
+				Text: "Have events sent to an address",
+				More: "Only this response has the `secret`. Requests follow the Standard Webhooks specification. " +
+					"A token without `everything` sees only the webhooks that it has added, and they end with it. It needs `read` or `convert` for jobs.",
 				Takes: api.NewWebhook{URL: "https://example.com/malla", Events: []string{"job.completed", "job.failed"}},
 				Gives: api.Webhook{},
 			},
@@ -44,7 +45,7 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "DELETE",
 			Path:   "/webhooks/:id",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.remove),
 			Doc: doc{
 				ID:   "deleteWebhook",
@@ -55,7 +56,7 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "POST",
 			Path:   "/webhooks/:id/test",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.send),
 			Doc: doc{
 				ID:    "testWebhook",
@@ -67,7 +68,7 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "GET",
 			Path:   "/webhooks/:id/deliveries",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.listDeliveries),
 			Doc: doc{
 				ID:    "listDeliveries",
@@ -79,7 +80,7 @@ func New(env endpoint.Env) endpoint.Group {
 			Method: "POST",
 			Path:   "/webhooks/:id/deliveries/:n/repeat",
 			Right:  auth.User,
-			Scope:  auth.All,
+			Scope:  auth.All | auth.Webhooks,
 			Handle: handle(call.send),
 			Doc: doc{
 				ID:    "repeatDelivery",

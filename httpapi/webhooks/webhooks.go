@@ -9,6 +9,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	sender "malla/node/webhooks"
 )
@@ -17,6 +18,37 @@ import (
 type call struct {
 	endpoint.Request
 	env endpoint.Env
+}
+
+// limitedToken returns the caller's token, unless they have full access. Its webhooks end with it, so that it cannot outlast its own
+// revocation. It sees no others, because a URL may hold a password.
+func (c call) limitedToken() state.TokenID {
+	if c.Caller().CheckScope(auth.All) == nil {
+		return ""
+	}
+	return c.Caller().Session.Token
+}
+
+func (c call) mayManage(w *state.Webhook) bool {
+	token := c.limitedToken()
+	return w.Owner == c.UserID() && (token == "" || token == w.Token)
+}
+
+// checkAccess fails unless the caller may manage the webhook in the path.
+func (c call) checkAccess() error {
+	c.CatchUp()
+	if w, ok := c.View().Webhook(c.id()); !ok || !c.mayManage(&w) {
+		return state.Errorf(state.NotFound, "no such webhook")
+	}
+	return nil
+}
+
+// checkLimitedToken is like checkAccess before a command, which itself checks only the owner.
+func (c call) checkLimitedToken() error {
+	if c.limitedToken() == "" {
+		return nil
+	}
+	return c.checkAccess()
 }
 
 func (c call) webhookOf(w *state.Webhook) api.Webhook {
@@ -28,6 +60,9 @@ func (c call) webhookOf(w *state.Webhook) api.Webhook {
 		Dropped:    w.Dropped,
 		Stopped:    w.Rest.Gone,
 	}
+	if token, ok := c.View().Token(w.Token); ok {
+		wire.Token, wire.ExpiresAt = token.Name, api.WireTime(token.ExpiresAt)
+	}
 	for _, e := range w.Events {
 		wire.Events = append(wire.Events, string(e))
 	}
@@ -37,7 +72,9 @@ func (c call) webhookOf(w *state.Webhook) api.Webhook {
 func (c call) list() error {
 	list := api.WebhookList{Webhooks: []api.Webhook{}}
 	for w := range c.View().WebhooksOf(c.UserID()) {
-		list.Webhooks = append(list.Webhooks, c.webhookOf(w))
+		if c.mayManage(w) {
+			list.Webhooks = append(list.Webhooks, c.webhookOf(w))
+		}
 	}
 	return c.SendJSON(list)
 }
@@ -56,6 +93,10 @@ func (c call) add() error {
 	if err != nil {
 		return err
 	}
+	aboutJobs := slices.Contains(events, state.JobCompletedEvent) || slices.Contains(events, state.JobFailedEvent)
+	if aboutJobs && c.Caller().CheckScope(auth.Read|auth.Convert) != nil { // every token may list media and nodes
+		return &state.Error{Kind: state.Denied, Field: "events", Msg: "this token cannot see jobs: create one that also has the scope read or convert"}
+	}
 	w := state.Webhook{
 		ID:        state.WebhookID(rand.Text()),
 		Owner:     c.UserID(),
@@ -63,6 +104,7 @@ func (c call) add() error {
 		Events:    events,
 		Secret:    make([]byte, secretSize),
 		CreatedAt: c.env.Now().UTC(),
+		Token:     c.limitedToken(),
 	}
 	rand.Read(w.Secret)
 	if _, err := c.Propose(state.AddWebhook{Webhook: w}); err != nil {
@@ -94,6 +136,9 @@ func eventsOf(names []string, isAdmin bool) (events []state.EventType, err error
 func (c call) id() state.WebhookID { return state.WebhookID(c.Param("id")) }
 
 func (c call) remove() error {
+	if err := c.checkLimitedToken(); err != nil {
+		return err
+	}
 	return endpoint.Commit(c, state.RemoveWebhook{ID: c.id(), Owner: c.UserID()})
 }
 
@@ -105,9 +150,8 @@ func deliveryOf(d *state.Delivery) api.Delivery {
 }
 
 func (c call) listDeliveries() error {
-	c.CatchUp()
-	if w, ok := c.View().Webhook(c.id()); !ok || w.Owner != c.UserID() {
-		return state.Errorf(state.NotFound, "no such webhook")
+	if err := c.checkAccess(); err != nil {
+		return err
 	}
 	list := api.DeliveryList{Deliveries: []api.Delivery{}}
 	for d := range c.View().Deliveries(c.id()) {
@@ -120,6 +164,9 @@ func (c call) listDeliveries() error {
 
 // send queues the delivery in the path, or a test if there is none.
 func (c call) send() error {
+	if err := c.checkLimitedToken(); err != nil {
+		return err
+	}
 	cmd := state.SendDelivery{Webhook: c.id(), Owner: c.UserID(), At: c.env.Now().UTC()}
 	if text := c.Param("n"); text != "" {
 		if cmd.Number, _ = strconv.ParseUint(text, 10, 64); cmd.Number == 0 {

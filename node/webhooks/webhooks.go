@@ -120,6 +120,9 @@ func (s sender) attempt(ctx context.Context, d *state.Delivery) (a state.Deliver
 	w, exists := v.Webhook(d.Webhook)
 	owner, _ := v.User(w.Owner)
 	message, withheld := messageOf(v, owner, &d.Event)
+	if token, bound := v.Token(w.Token); bound && !token.Active(s.Now()) { // the next sweep deletes both
+		withheld = "the token that added the webhook has expired"
+	}
 	if withheld != "" || !exists {
 		a.State, a.Error = state.Withheld, withheld
 		return a

@@ -166,6 +166,8 @@ export default {
   'access.scope.read': 'View and download',
   'access.scope.upload': 'Upload',
   'access.scope.convert': 'Convert',
+  'access.scope.links': 'Public links',
+  'access.scope.webhooks': 'Webhooks',
   'access.scope.backup': 'Create backups',
   'access.scope.everything': 'Full access',
   'auth.code': 'Verification or recovery code',

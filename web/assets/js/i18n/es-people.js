@@ -166,6 +166,8 @@ export default {
   'access.scope.read': 'Ver y descargar',
   'access.scope.upload': 'Subir',
   'access.scope.convert': 'Convertir',
+  'access.scope.links': 'Enlaces públicos',
+  'access.scope.webhooks': 'Webhooks',
   'access.scope.backup': 'Crear copias de seguridad',
   'access.scope.everything': 'Acceso completo',
   'auth.code': 'Código de verificación o de recuperación',

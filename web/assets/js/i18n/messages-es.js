@@ -72,7 +72,17 @@ export const messages = {
   'you have a token called %q already: choose another name, or remove that one': 'ya tienes un token llamado {1}: elige otro nombre, o elimina ese',
   'you have reached the limit of %d tokens: remove some': 'has llegado al límite de {1} tokens: elimina algunos',
   'must have 1 to %d bytes: say what the token is for': 'debe tener de 1 a {1} bytes: indica para qué es el token',
-  'is empty: name at least one of read, upload, convert, backup, everything': 'elige al menos un permiso',
+  'is empty: name at least one of read, upload, convert, links, webhooks, backup, everything': 'elige al menos un permiso',
+  'links and webhooks only pass on what the token may do itself: add read, upload or convert':
+    'los enlaces y los webhooks solo transmiten lo que el token puede hacer: añade «Ver y descargar», «Subir» o «Convertir»',
+  'this link lets others upload, so the token needs the scope upload too: create one with both':
+    'este enlace permite subir archivos, así que el token necesita también el permiso «Subir»: crea uno con ambos',
+  'this link lets others download, so the token needs the scope read too: create one with both':
+    'este enlace permite descargar, así que el token necesita también el permiso «Ver y descargar»: crea uno con ambos',
+  'this token cannot see jobs: create one that also has the scope read or convert':
+    'este token no puede ver conversiones: crea uno que tenga también el permiso «Ver y descargar» o «Convertir»',
+  'this token has been revoked: create a new one': 'este token se ha revocado: crea uno nuevo',
+  'the token that added the webhook has expired': 'el token que añadió el webhook ha caducado',
   'only administrators can make backups: remove the scope backup': 'solo los administradores hacen copias de seguridad: quita ese permiso',
   'that single sign-on account is already connected to a user': 'esa cuenta del proveedor ya está vinculada a un usuario',
   'you are already connected to another account at this provider: disconnect it first': 'ya tienes vinculada otra cuenta de este proveedor: desvincúlala antes',

@@ -28,7 +28,7 @@ const tokens = signal(/** @type {Token[]} */ ([]));
 const provider = signal(''); // name of the single sign-on provider
 const jellyfin = signal(false); // whether Jellyfin apps are allowed
 const failure = signal('');
-const scopes = ['read', 'upload', 'convert', 'backup', 'everything'];
+const scopes = ['read', 'upload', 'convert', 'links', 'webhooks', 'backup', 'everything'];
 
 async function load() {
   try {
