@@ -1,6 +1,6 @@
 // Command webhook uploads a file, asks for two outputs, and learns of them through a webhook whose signatures it verifies:
 //
-//	malla tokens add example --scope everything
+//	malla tokens add example --scope upload,convert,webhooks
 //	MALLA_TOKEN=... go run ./examples/rest/webhook [-server http://localhost:8000] [-listen 127.0.0.1:0]
 //
 // The nodes must be able to reach the address in -listen. If that is in a private network, the token must be an administrator's.
