@@ -117,7 +117,7 @@ func makeWorkDir(a attempt) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("working folder: %w", err)
 	}
-	if a.plan.Video.ToneMaps() {
+	if a.plan.Video.NeedsToneTable() {
 		if err := tonemap.WriteTable(dir, a.plan.Video.Source.Color); err != nil {
 			return "", errors.Join(err, os.RemoveAll(dir))
 		}

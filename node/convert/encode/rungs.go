@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 
 	"malla/node/convert/ladder"
@@ -39,17 +38,14 @@ func (a attempt) withRungs(args []string, outputArgs func(rung attempt) []string
 	}
 	args = slices.Clone(args)
 	at := slices.Index(args, "-filter:v:0") // after -map and its stream
-	var graph, scales strings.Builder
-	fmt.Fprintf(&graph, "[%s]%s,format=%s,split=%d[top]", args[at-1], args[at+1], a.plan.Video.PixFmt(), 1+len(lower))
+	graph := "[" + args[at-1] + "]" + args[at+1] + "," + a.plan.Video.Ladder().Graph()
+	args[at-1], args[at], args[at+1] = "[rung0]", "-filter_complex", graph
 	for i, v := range lower {
-		fmt.Fprintf(&graph, "[full%d]", i)
-		fmt.Fprintf(&scales, ";[full%d]scale=%d:%d:flags=bicubic[rung%[1]d]", i, v.Out.Width, v.Out.Height)
 		rung := a
 		rung.plan.Video, rung.Output = v, a.rungFile(i)
 		const selection = 4 // arguments that choose and filter the stream
-		args = slices.Concat(args, []string{"-map", fmt.Sprintf("[rung%d]", i)}, VideoArgs(v, "", a.Threads, 0)[selection:], outputArgs(rung))
+		args = slices.Concat(args, []string{"-map", fmt.Sprintf("[rung%d]", i+1)}, VideoArgs(v, "", a.Threads, 0)[selection:], outputArgs(rung))
 	}
-	args[at-1], args[at], args[at+1] = "[top]", "-filter_complex", graph.String()+scales.String()
 	return args
 }
 

@@ -104,7 +104,7 @@ func (e *Encoder) encodePart(ctx context.Context, a attempt, x media.Index, s me
 	plain, _ := segmentArgs(a.offCard(), x, s) // it has the same errors
 	m := e.encoding(a, args)
 	m.Duration, m.Extra = plan.SecondsOf(x, s), leadInArgs(a, x, s)
-	if a.plan.Video.ToneMaps() || a.BurnText != nil {
+	if a.plan.Video.NeedsToneTable() || a.BurnText != nil {
 		if m.Dir, err = makeWorkDir(a); err != nil {
 			return Report{}, err
 		}

@@ -28,14 +28,10 @@ func (l *listing) manifest() []byte {
 		`mediaPresentationDuration="PT%.3fS" minBufferTime="PT%dS">`, l.seconds(), targetSeconds)
 	m.line(1, `<Period id="1" start="PT0S">`)
 
-	m.beginSet("video", "video/mp4", "", ` segmentAlignment="true" startWithSAP="1"`)
-	m.template(l.rungs[0])
-	for _, t := range l.rungs {
-		m.line(3, `<Representation id="%s" bandwidth="%d" codecs="%s" width="%d" height="%d" frameRate="%d/%d"/>`,
-			t.name, t.peak(t.segments), t.codec, t.stream.Width, t.stream.Height, l.rate.Num, l.rate.Den)
+	m.videoSet(l.rungsIn(false), l.rate)
+	if hdr := l.rungsIn(true); len(hdr) > 0 {
+		m.videoSet(hdr, l.rate)
 	}
-	m.line(2, `</AdaptationSet>`)
-
 	for i, t := range l.audio {
 		m.beginSet("audio", "audio/mp4", t.stream.Language, ` segmentAlignment="true" startWithSAP="1"`)
 		m.line(3, `<AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" value="2"/>`)
@@ -53,6 +49,23 @@ func (l *listing) manifest() []byte {
 	m.line(1, `</Period>`)
 	m.line(0, `</MPD>`)
 	return m.Bytes()
+}
+
+// hdrTransfers has the numbers of ISO/IEC 23091-2.
+var hdrTransfers = map[string]int{"PQ": 16, "HLG": 18}
+
+// videoSet writes rungs between which a player may switch.
+func (m *manifest) videoSet(rungs []*track, rate media.Rational) {
+	m.beginSet("video", "video/mp4", "", ` segmentAlignment="true" startWithSAP="1"`)
+	if transfer, isHDR := hdrTransfers[rungs[0].stream.VideoRange()]; isHDR {
+		m.line(3, `<EssentialProperty schemeIdUri="urn:mpeg:mpegB:cicp:TransferCharacteristics" value="%d"/>`, transfer)
+	}
+	m.template(rungs[0])
+	for _, t := range rungs {
+		m.line(3, `<Representation id="%s" bandwidth="%d" codecs="%s" width="%d" height="%d" frameRate="%d/%d"/>`,
+			t.name, t.peak(t.segments), t.codec, t.stream.Width, t.stream.Height, rate.Num, rate.Den)
+	}
+	m.line(2, `</AdaptationSet>`)
 }
 
 func (m *manifest) beginSet(kind, mimeType, language, more string) {

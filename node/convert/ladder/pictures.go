@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"malla/node/ffmpeg"
 	"malla/node/hls"
@@ -23,6 +24,7 @@ type Pictures interface {
 
 // pictures returns the thumbnails from the keyframes of the lowest rung, and the poster from one of the highest.
 func (p Packer) pictures(ctx context.Context, film Film, rungs []*rung, c clock) (map[string][]byte, error) {
+	rungs = slices.DeleteFunc(slices.Clone(rungs), func(r *rung) bool { return r.video.KeepsHDR() })
 	top, lowest := rungs[0], rungs[len(rungs)-1]
 	small, err := writeKeyframes(film, lowest, lowest.groups, c)
 	if err != nil {
@@ -72,7 +74,8 @@ func writeKeyframes(film Film, r *rung, groups []group, c clock) (v ffmpeg.Input
 
 	video, _ := film.Info.Video()
 	video.Index, video.Width, video.Height, video.Duration = 0, r.video.Out.Width, r.video.Out.Height, float64(ticks)/float64(c.second)
-	video.FPS = float64(len(groups)) / video.Duration
+	video.FPS, video.PixFmt, video.Color = float64(len(groups))/video.Duration, r.video.PixFmt(), r.video.Color()
+	video.Color.Range = "tv"
 	info := media.Info{Container: media.MOV, Kind: media.Video, Duration: video.Duration, Size: size, Streams: []media.Stream{video}}
 	return ffmpeg.InputFile{Dir: film.Dir, Files: []string{name}, Info: info, Urgency: film.Urgency}, nil
 }

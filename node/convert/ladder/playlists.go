@@ -54,6 +54,11 @@ func (l *listing) defaultAudio() int {
 	return max(0, slices.IndexFunc(l.audio, func(t *track) bool { return t.stream.Default }))
 }
 
+// rungsIn returns the rungs in HDR, or the others.
+func (l *listing) rungsIn(hdr bool) []*track {
+	return slices.DeleteFunc(slices.Clone(l.rungs), func(t *track) bool { return t.stream.Color.HDR() != hdr })
+}
+
 // firstRate is the bits per second with which Apple wants a player to begin.
 const firstRate = 2_000_000
 
@@ -75,16 +80,16 @@ func (l *listing) master() []byte {
 	}
 
 	distance := func(t *track) float64 { return math.Abs(float64(t.rate(t.segments...) + audioMean - firstRate)) }
-	first := slices.MinFunc(l.rungs, func(a, b *track) int { return cmp.Compare(distance(a), distance(b)) })
+	first := slices.MinFunc(l.rungsIn(false), func(a, b *track) int { return cmp.Compare(distance(a), distance(b)) })
 	others := slices.DeleteFunc(slices.Clone(l.rungs), func(t *track) bool { return t == first })
 	for _, t := range append([]*track{first}, others...) {
 		b = fmt.Appendf(b, "#EXT-X-STREAM-INF:BANDWIDTH=%d,AVERAGE-BANDWIDTH=%d,CODECS=\"%s\",RESOLUTION=%dx%d,FRAME-RATE=%.3f",
 			t.peak(t.segments)+audioPeak, t.rate(t.segments...)+audioMean, t.codec+codecs, t.stream.Width, t.stream.Height, l.rate.Float())
-		b = fmt.Appendf(b, ",VIDEO-RANGE=SDR%s,CLOSED-CAPTIONS=NONE\n%s/%s\n", groups, t.name, playlistName)
+		b = fmt.Appendf(b, ",VIDEO-RANGE=%s%s,CLOSED-CAPTIONS=NONE\n%s/%s\n", t.stream.VideoRange(), groups, t.name, playlistName)
 	}
 	for _, t := range l.rungs {
-		b = fmt.Appendf(b, "#EXT-X-I-FRAME-STREAM-INF:BANDWIDTH=%d,AVERAGE-BANDWIDTH=%d,CODECS=\"%s\",RESOLUTION=%dx%d,VIDEO-RANGE=SDR,URI=\"%s/%s\"\n",
-			t.peak(t.keyframes), t.rate(t.keyframes...), t.codec, t.stream.Width, t.stream.Height, t.name, iframesName)
+		b = fmt.Appendf(b, "#EXT-X-I-FRAME-STREAM-INF:BANDWIDTH=%d,AVERAGE-BANDWIDTH=%d,CODECS=\"%s\",RESOLUTION=%dx%d,VIDEO-RANGE=%s,URI=\"%s/%s\"\n",
+			t.peak(t.keyframes), t.rate(t.keyframes...), t.codec, t.stream.Width, t.stream.Height, t.stream.VideoRange(), t.name, iframesName)
 	}
 	return b
 }

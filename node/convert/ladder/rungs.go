@@ -39,7 +39,12 @@ type rung struct {
 	groups []group
 }
 
-func (r *rung) name() string { return fmt.Sprintf("%dp", r.video.Rungs[0].Height) }
+func (r *rung) name() string {
+	if r.video.KeepsHDR() {
+		return fmt.Sprintf("%dp-hdr", r.video.Rungs[0].Height)
+	}
+	return fmt.Sprintf("%dp", r.video.Rungs[0].Height)
+}
 
 func (r *rung) frames() (n int) {
 	for _, g := range r.groups {

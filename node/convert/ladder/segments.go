@@ -130,7 +130,7 @@ func (c clock) segmentsOf(r *rung) [][]group {
 // writeRung writes the segments of a rung. Each keyframe is a fragment, so that the I-frame playlist can name it.
 func (a *archive) writeRung(r *rung, c clock) (*track, error) {
 	t := &track{name: r.name(), codec: r.header.CodecString(), clock: c.second}
-	t.stream = media.Stream{Width: r.video.Out.Width, Height: r.video.Out.Height}
+	t.stream = media.Stream{Width: r.video.Out.Width, Height: r.video.Out.Height, Color: r.video.Color()}
 	if err := a.addInit(t, "video", r.header, c.delay*c.frame); err != nil {
 		return nil, err
 	}

@@ -2,12 +2,15 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/convert/note"
 	"malla/node/convert/spec"
+	"malla/node/ffmpeg/tonemap"
 )
 
 // A Ladder decides about the rungs of a video for a web site. The plan's [Video] is the highest, and the others are
@@ -68,6 +71,12 @@ func (l Ladder) candidates() []spec.Rung {
 			rungs = append(rungs, l.unsampled(height))
 		}
 	}
+	if l.video.KeepsHDR() {
+		for _, rung := range rungs {
+			rung.ToneMapped = true
+			rungs = append(rungs, rung)
+		}
+	}
 	return rungs
 }
 
@@ -85,17 +94,45 @@ func (l Ladder) unsampled(height int) spec.Rung {
 
 func wholeKilobits(rate float64) int { return 1000 * int(math.Round(rate/1000)) }
 
-// Videos returns the video of each rung, the highest first.
+// Videos returns the video of each rung, the highest first, and those in HDR before the others.
 func (l Ladder) Videos() (all []Video) {
-	for i, rung := range l.video.Rungs {
+	for _, rung := range l.video.Rungs {
 		v := l.video
 		v.MaxBitrate, v.Rungs = rung.MaxBitrate, []spec.Rung{rung}
-		if i > 0 {
+		if rung.Height != l.video.Rungs[0].Height {
 			v.Out = fitted(v.Out, rung.Height)
+		}
+		if rung.ToneMapped {
+			v.HDR, v.BitDepth = spec.HDRConvert, 8
 		}
 		all = append(all, v)
 	}
 	return all
+}
+
+// Graph returns the filters that make all rungs from the frames of the highest. Their outputs are [rung0], [rung1] and so on.
+func (l Ladder) Graph() string {
+	var chains []string
+	var splits [2][]string // the outputs of the split of the highest rung, and of its copy in SDR
+	for i, v := range l.Videos() {
+		label, from := fmt.Sprintf("[rung%d]", i), 0
+		if v.Rungs[0].ToneMapped {
+			from = 1
+		}
+		if v.Out != l.video.Out {
+			chains = append(chains, fmt.Sprintf("[full%d]scale=%d:%d:flags=bicubic%s", i, v.Out.Width, v.Out.Height, label))
+			label = fmt.Sprintf("[full%d]", i)
+		}
+		splits[from] = append(splits[from], label)
+	}
+	split := func(format string, outputs []string) string {
+		return fmt.Sprintf("format=%s,split=%d%s", format, len(outputs), strings.Join(outputs, ""))
+	}
+	if splits[1] != nil {
+		toSDR := fmt.Sprintf("[hdr]scale=%d:%d%s,", l.video.Out.Width, l.video.Out.Height, tonemap.Filter(l.video.Source.Color)+":out_range=tv"+tonemap.Tags+dropLight)
+		chains, splits[0] = append(chains, toSDR+split("yuv420p", splits[1])), append(splits[0], "[hdr]")
+	}
+	return strings.Join(append([]string{split(l.video.PixFmt(), splits[0])}, chains...), ";")
 }
 
 // Weight returns how many times more pixels are encoded than the video has. It is 1 without a ladder.
@@ -121,25 +158,34 @@ const (
 )
 
 // Choose returns the rungs for a film with these samples. It keeps those that the user has listed, the highest, and at
-// least one more.
-func (l Ladder) Choose(samples []RungSample) (chosen []spec.Rung) {
+// least one more, each in HDR and in SDR if the ladder has both.
+func (l Ladder) Choose(samples []RungSample) []spec.Rung {
 	all := l.video.Rungs
-	samples = slices.DeleteFunc(slices.Clone(samples), func(s RungSample) bool { return s.Frames == 0 || len(s.Bytes) != len(all) })
-	if len(samples) == 0 {
+	rates := make([][]float64, len(all)) // bits/s of each rung in each sample
+	for _, s := range samples {
+		for i := 0; i < len(all) && s.Frames > 0 && len(s.Bytes) == len(all); i++ {
+			rates[i] = append(rates[i], 8*float64(s.Bytes[i])*l.video.rate()/float64(s.Frames))
+		}
+	}
+	if rates[0] == nil {
 		return all
 	}
+	if sdr := slices.IndexFunc(all, func(r spec.Rung) bool { return r.ToneMapped }); sdr >= 0 {
+		return append(l.chooseAmong(all[:sdr], rates[:sdr]), l.chooseAmong(all[sdr:], rates[sdr:])...)
+	}
+	return l.chooseAmong(all, rates)
+}
+
+func (l Ladder) chooseAmong(rungs []spec.Rung, rates [][]float64) (chosen []spec.Rung) {
 	above := math.Inf(1) // bits/s of the last chosen rung
-	for i, rung := range all {
-		var rates []float64
-		for _, s := range samples {
-			rates = append(rates, 8*float64(s.Bytes[i])*l.video.rate()/float64(s.Frames))
-		}
-		limit := limitFor(rates, float64(rung.MaxBitrate))
-		mean := meanBelow(rates, limit)
+	for i, rung := range rungs {
+		limit := limitFor(rates[i], float64(rung.MaxBitrate))
+		mean := meanBelow(rates[i], limit)
 		isUseful := mean*rungStep <= above && above > anyLine
-		isOnlyChoice := len(chosen) == 1 && i == len(all)-1
+		isOnlyChoice := len(chosen) == 1 && i == len(rungs)-1
 		if isUseful || isOnlyChoice || l.video.ListedHeights() != nil {
-			chosen, above = append(chosen, spec.Rung{Height: rung.Height, MaxBitrate: wholeKilobits(limit)}), mean
+			rung.MaxBitrate = wholeKilobits(limit)
+			chosen, above = append(chosen, rung), mean
 		}
 	}
 	return chosen

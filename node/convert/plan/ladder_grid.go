@@ -44,7 +44,10 @@ func (v Video) exactRate() float64 { return v.TimeBase(media.Index{}).Inverse().
 
 // withLadder completes the video of a ladder.
 func withLadder(p Plan, v Video) Video {
-	v.isLadder = true
+	v.isLadder, v.BitDepth = true, 8
+	if v.KeepsHDR() {
+		v.BitDepth = 10
+	}
 	if v.FPS == 0 {
 		v.FPS = v.steadyRate()
 	}

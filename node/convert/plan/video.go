@@ -86,6 +86,9 @@ func (v Video) ToneMaps() bool {
 	return v.HDR == spec.HDRConvert && v.Source.Color.HDR() || v.HDR == spec.HDRKeep && v.Source.Color.Dolby()
 }
 
+// NeedsToneTable reports whether the video, or a rung of its ladder, is tone mapped.
+func (v Video) NeedsToneTable() bool { return v.ToneMaps() || v.isLadder && v.Source.Color.HDR() }
+
 // Depth returns the bits per sample that a lossy encoder gives the video. By default AV1 keeps 10, since all its
 // players support that. HEVC and VP9 keep them along with HDR, which would show banding.
 func (v Video) Depth() int {

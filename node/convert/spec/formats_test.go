@@ -49,7 +49,7 @@ func TestFormatsOfAPoorFFmpeg(t *testing.T) {
 			names = append(names, f.Name)
 		}
 	}
-	if got, want := strings.Join(names, " "), "aac m4a mp4 mkv mov"; got != want {
+	if got, want := strings.Join(names, " "), "aac m4a mp4 mkv mov hls"; got != want {
 		t.Errorf("formats %s, want %q", got, want)
 	}
 	if err := r.CheckEncoders(spectest.To("mp4", spec.Options{VideoCodec: "libx265"}).Encoders()); !errors.Is(err, ffmpeg.ErrNoEncoder) ||

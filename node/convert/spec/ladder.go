@@ -12,13 +12,15 @@ import (
 
 // A Rung is one quality of a ladder.
 type Rung struct {
-	Height     int `json:"height"`      // of the 16:9 frame that holds it, upright or not
-	MaxBitrate int `json:"max_bitrate"` // bits/s
+	Height     int  `json:"height"`                // of the 16:9 frame that holds it, upright or not
+	MaxBitrate int  `json:"max_bitrate"`           // bits/s
+	ToneMapped bool `json:"tone_mapped,omitempty"` // it is in SDR, beside rungs that keep HDR
 }
 
 // Limits of a ladder.
 const (
-	MaxRungs                = 8
+	maxHeights              = 8
+	MaxRungs                = 2 * maxHeights // in HDR and in SDR
 	MaxLadderFPS            = 60
 	lowestRung, tallestRung = 144, 4320
 )
@@ -27,14 +29,17 @@ const (
 func (f Format) IsLadder() bool { return f.Name == media.LadderFormat }
 
 // ladderOptions names the options of a ladder. The others would break rules that players rely on.
-var ladderOptions = strings.Fields(`video_codec ladder crf preset max_bitrate tune film_grain crop fps max_fps scan_type denoise
-	audio_bitrate loudness audio_languages subtitle_languages subtitle drop_tracks burn_subtitles from to`)
+var ladderOptions = strings.Fields(`video_codec ladder crf preset max_bitrate tune film_grain crop fps max_fps scan_type denoise hdr
+	audio_bitrate loudness audio_languages subtitle_languages subtitle drop_tracks burn_subtitles from to copy`)
 
 // forLadder returns those of some options that a ladder takes.
 func forLadder(all []Option) (list []Option) {
 	for _, o := range all {
-		if o.Name == "fps" || o.Name == "max_fps" {
+		switch o.Name {
+		case "fps", "max_fps":
 			o.Max = MaxLadderFPS
+		case "copy":
+			o.Default, o.Values = CopyNever, []string{CopyNever}
 		}
 		if slices.Contains(ladderOptions, o.Name) {
 			list = append(list, o)
@@ -43,10 +48,9 @@ func forLadder(all []Option) (list []Option) {
 	return list
 }
 
-// withLadderSettings sets what a ladder has no option for: progressive SDR video of 8 bits, and stereo audio.
+// withLadderSettings sets what a ladder has no option for: progressive video from software, and stereo audio.
 func (r *Request) withLadderSettings() {
-	r.Copy = CopyNever
-	r.Video.Encoder, r.Video.Deinterlace, r.Video.HDR, r.Video.BitDepth = Software, DeinterlaceAuto, HDRConvert, 8
+	r.Video.Encoder, r.Video.Deinterlace = Software, DeinterlaceAuto
 	r.Audio.Channels, r.Audio.SampleRate = 2, 48_000
 	if r.Video.FPS == 0 && r.Video.MaxFPS == 0 {
 		r.Video.MaxFPS = MaxLadderFPS
@@ -65,8 +69,8 @@ func rungList(text string) (string, error) {
 	}
 	slices.Sort(heights)
 	heights = slices.Compact(heights)
-	if len(heights) == 0 || len(heights) > MaxRungs {
-		return "", fmt.Errorf("must list 1 to %d heights, such as 1080p,720p,360p", MaxRungs)
+	if len(heights) == 0 || len(heights) > maxHeights {
+		return "", fmt.Errorf("must list 1 to %d heights, such as 1080p,720p,360p", maxHeights)
 	}
 
 	var words []string

@@ -208,6 +208,8 @@ func (r *Request) checkEncoderSettings() error {
 	switch {
 	case limited && v.Codec.Name == SVTAV1.Name && chosen && adaptive == 0:
 		return &OptionError{Field: "options.encoder_params", Reason: "with aq-mode=0, SVT-AV1 keeps no level or max_bitrate; omit one of them"}
+	case r.Format.IsLadder() && v.HDR == HDRKeep && v.Codec.ID == X264.ID:
+		return &OptionError{Field: "options.hdr", Reason: "browsers play no HDR in H.264; omit it, or choose the video_codec hevc, av1 or vp9"}
 	case v.PerScene && v.Encoder == Hardware:
 		return &OptionError{Field: "options.per_scene", Reason: "needs a software encoder; omit it or options.encoder"}
 	case v.PerScene && r.Options.fixedRate() != "":
