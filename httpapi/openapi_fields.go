@@ -76,7 +76,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Enum(state.SignupOpen, state.SignupApproval, state.SignupInvite, state.SignupClosed), "VersionInfo.Signup")
 
 	set(openapi.Enum("audio", "video"), "Format.Kind", "Purpose.Kind", "Rules.Kind")
-	set(openapi.Enum("audio", "video", "file"), "Media.Kind", "PlacedFile.Kind")
+	set(openapi.Enum("audio", "video", "file", state.Ladder), "Media.Kind", "PlacedFile.Kind")
 	set(openapi.Enum(naming.Film, naming.Episode, naming.Extra, naming.HomeVideo), "Media.Shelf")
 	set(openapi.Enum(slices.DeleteFunc(slices.Clone(libraryapi.MediaSorts), func(s string) bool { return strings.HasSuffix(s, "year") })...), "Rules.Sort")
 	set(openapi.Enum(state.FolderKinds...), "FolderName.Kind")

@@ -37,7 +37,11 @@ func (n *Node) ownFreeSpace() uint64 {
 func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 	if n.local != nil {
 		cache := least.Peak(0) + int64(n.reserve) + almostFull // or the node would take no task
-		return n.local.CheckSpace(input, localfiles.Space{Result: least.Result, Cache: cache, Both: least.Peak(1)})
+		need := localfiles.Space{Result: least.Result, Cache: cache, Both: least.Peak(1)}
+		if least.Unpacked { // by then, the parts are gone
+			need.Result, need.Both = 2*least.Result, max(need.Both, 2*least.Result)
+		}
+		return n.local.CheckSpace(input, need)
 	}
 	free, isHere := n.spaceFor(least)
 	if isHere {

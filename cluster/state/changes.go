@@ -12,7 +12,7 @@ type Changes struct {
 	// forget what it has derived from others.
 	All bool
 
-	Files   []*Media    // items and sidecar files that are new or modified
+	Files   []*Media    // items and sidecar files that are new or modified, except ladders
 	Folders []*Folder   // new or modified; a folder that moves takes along everything below it
 	Left    []Departure // newest first
 }
@@ -35,6 +35,7 @@ func (v *View) ChangesSince(index uint64) (c Changes) {
 			c.Folders = slices.AppendSeq(c.Folders, v.FoldersChanged(u.ID, index))
 		}
 	}
+	c.Files = slices.DeleteFunc(c.Files, (*Media).IsLadder)
 	return c
 }
 

@@ -46,10 +46,10 @@ type CueSheetResult struct {
 // HasCueTracks reports whether the item is split into cue tracks, which replace it in lists.
 func (m *Media) HasCueTracks() bool { return m.Cut != nil && m.Cut.Songs > 0 }
 
-// listPrefix returns the prefix of the item's keys in list indexes. Split items have a separate prefix,
-// which keeps them out of lists.
+// listPrefix returns the prefix of the item's keys in list indexes. Items that are not listed have a separate
+// prefix, which keeps them out of lists.
 func (m *Media) listPrefix() string {
-	if m.HasCueTracks() {
+	if !m.IsListed() {
 		return unlistedPrefix(m.Owner)
 	}
 	return key(string(m.Owner))
@@ -59,7 +59,7 @@ func unlistedPrefix(owner UserID) string { return key("", string(owner)) }
 
 // listKeyPrefix returns the start of a key that consists of [Media.listPrefix] and text.
 func (m *Media) listKeyPrefix(text string) memdb.KeyStart {
-	if m.HasCueTracks() {
+	if !m.IsListed() {
 		return memdb.KeyStart{}
 	}
 	return memdb.KeyStart{First: string(m.Owner), Rest: text}
@@ -76,7 +76,7 @@ func (v *View) ParentOf(m *Media) *Media {
 	return m
 }
 
-// AllOf yields all of the owner's items, ending with those that are split into cue tracks.
+// AllOf yields all of the owner's items, ending with those that are not listed.
 func (v *View) AllOf(owner UserID) func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
 		for _, some := range []string{key(string(owner)), unlistedPrefix(owner)} {

@@ -123,9 +123,16 @@ func (v *View) PathOf(m *Media) string {
 	return v.PathOfFolder(m.Folder) + "/" + m.FileName()
 }
 
-// MediaIn yields the items in a folder, sorted by file name.
-func (v *View) MediaIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
+// ItemsIn yields the items in a folder, sorted by file name.
+func (v *View) ItemsIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
 	return media.Each(v.records, "place", placesIn(owner, id))
+}
+
+// MediaIn is like ItemsIn, but leaves out ladders.
+func (v *View) MediaIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
+	return func(yield func(*Media) bool) {
+		v.ItemsIn(owner, id)(func(m *Media) bool { return m.IsLadder() || yield(m) })
+	}
 }
 
 // PathsChanged returns the index of the last log entry that may have changed a folder or a sidecar

@@ -87,7 +87,7 @@ func (v *View) IsEmptyFolder(owner UserID, in FolderID) bool {
 	for range v.FoldersIn(owner, in) {
 		return false
 	}
-	for range v.MediaIn(owner, in) {
+	for range v.ItemsIn(owner, in) {
 		return false
 	}
 	for range v.SidecarsIn(owner, in) {

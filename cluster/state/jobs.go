@@ -589,7 +589,8 @@ func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error 
 // addOutput adds a job's output to the owner's library, or to their temporary files.
 func (t *tx) addOutput(j *Job, out Content, id MediaID, at time.Time) (*Media, error) {
 	if !j.Temporary {
-		made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, Written: j.Input.Written, from: j.ID}.apply(t)
+		add := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Stem: j.wantedStem(), Content: out, At: at, Written: j.Input.Written, from: j.ID}
+		made, err := add.apply(t)
 		return media.Get(t.records, "id", key(made)), err
 	}
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
@@ -611,7 +612,7 @@ func (v *View) ExpectedName(j Job) string {
 		if there := v.records.findByName(j.Owner, name); j.Temporary || there == nil || there.From == j.ID {
 			return name
 		}
-		name = numbered(j.wantedName(), "", n)
+		name = numbered(j.wantedName(), j.wantedStem(), n)
 	}
 }
 

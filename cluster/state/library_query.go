@@ -304,7 +304,7 @@ func (v *View) SharedIndividually(user UserID) (all []WithCursor[*Media]) {
 // Cursor returns the cursor that the item has, or would have, in a sort order. It returns "" if the
 // order does not include the item.
 func (m *Media) Cursor(by Order) string {
-	if m.HasCueTracks() {
+	if !m.IsListed() {
 		return ""
 	}
 	x := *m
@@ -314,7 +314,7 @@ func (m *Media) Cursor(by Order) string {
 
 // StoredCursor is like Cursor for an unchanged record of the state, and much faster.
 func (m *Media) StoredCursor(by Order) string {
-	if m.HasCueTracks() {
+	if !m.IsListed() {
 		return ""
 	}
 	at := media.Indexes[string(by)].Key(m)

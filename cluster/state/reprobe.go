@@ -8,7 +8,7 @@ func (v *View) NeedsProbe(m *Media) bool { return m.lacksTraits() && v.Level() >
 
 // lacksTraits is false for cue tracks and their files, whose times depend on each other.
 func (m *Media) lacksTraits() bool {
-	return !m.Content.Detailed && m.Content.Kind != Sidecar && m.Within == nil && !m.HasCueTracks()
+	return !m.Content.Detailed && m.Content.Kind != Sidecar && m.Within == nil && m.IsListed()
 }
 
 // UpdateContent records a new probe of a blob in all its items that need one; see [View.NeedsProbe].

@@ -61,7 +61,7 @@ func (v *View) numbered(name string, n int) string {
 
 // convertedName returns the name of a conversion's output: "song_converted.flac" for "song.mp3".
 func convertedName(input Input, format string) string {
-	tail := "_converted." + format
+	tail := "_converted" + endingOf(format)
 	return truncateUTF8(stemOf(input.Name, input.Stem), MaxNameLen-len(tail)) + tail
 }
 

@@ -331,7 +331,7 @@ type DamagedSpot struct {
 }
 
 func (c FinishTask) level() int {
-	if len(c.Damage) > 0 || c.Proof != nil || len(c.Rungs) > 0 {
+	if len(c.Damage) > 0 || c.Proof != nil || len(c.Rungs) > 0 || c.Output.Kind == Ladder {
 		return PreserveLevel
 	}
 	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil || len(c.Scenes) > 0 || c.Measured.Score != 0 {

@@ -71,6 +71,9 @@ func (t Televised) Empty() bool { return len(t.Owners) == 0 && t.Playlist == nil
 // Has reports whether TVs can see the item. In a playlist, only items of its owner or of a
 // household library are visible.
 func (t Televised) Has(m *Media) bool {
+	if m.IsLadder() {
+		return false
+	}
 	if t.Playlist != nil {
 		return t.Playlist.has(m.ID) && (m.Owner == t.Playlist.Owner && !t.view.isDeleted(m.Owner) || t.view.IsHousehold(m.Owner))
 	}

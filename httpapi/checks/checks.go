@@ -2,6 +2,7 @@
 package checks
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"time"
@@ -169,7 +170,9 @@ func input(c endpoint.Request, ref string) (state.Media, error) {
 		return state.Media{}, state.InvalidField("input_file", "is missing: specify a file in your library")
 	}
 	if f, ok := c.View().TempFile(c.UserID(), state.MediaID(ref)); ok {
-		return f.AsMedia(), nil
+		m := f.AsMedia()
+		return m, m.CheckPlayable("input_file")
 	}
-	return c.Library().Item(ref)
+	m, err := c.Library().Item(ref)
+	return m, cmp.Or(err, m.CheckPlayable("input_file"))
 }

@@ -77,7 +77,7 @@ func (s *session) namesakes(ctx context.Context, items ...api.Media) fileref.Set
 	}
 	set, _ := s.lookUp(ctx, names...)
 	for _, m := range items {
-		if set != nil && m.Kind == state.Sidecar {
+		if set != nil && (m.Kind == state.Sidecar || m.Kind == state.Ladder) {
 			set.Add(fileref.File{ID: m.ID, Path: m.Path})
 		}
 	}

@@ -23,10 +23,15 @@ func (s *stream) ownChanges(view *state.View) []event {
 		}
 		all = append(all, event{r.At, "media", removed{string(r.Media), r.Name, true, api.WireTime(r.Goes)}})
 	}
+	foldersChanged := view.FoldersSince(user, s.since)
 	for m := range view.MediaSince(user, s.since) {
-		all = append(all, event{m.Modified, "media", s.item(view, m)})
+		if m.IsLadder() { // clients would add it to their lists, but only folders show it
+			foldersChanged = true
+		} else {
+			all = append(all, event{m.Modified, "media", s.item(view, m)})
+		}
 	}
-	if view.FoldersSince(user, s.since) {
+	if foldersChanged {
 		all = append(all, event{view.Index(), "folders", struct{}{}})
 	}
 	if s.call.Query("whose") == "all" {
@@ -62,7 +67,7 @@ func (s *stream) othersChanges(view *state.View) []event {
 	for owner := range whole {
 		u, _ := view.User(owner) // the owner may be newer than the stream
 		for m := range view.MediaSince(owner, s.since) {
-			if view.MayRead(user, m) {
+			if !m.IsLadder() && view.MayRead(user, m) {
 				item := s.item(view, m)
 				item.Owner = u.Name
 				all = append(all, event{m.Modified, "media", item})

@@ -46,6 +46,9 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 	if r.Preset, err = c.resolved("preset", api.Output{Preset: ask.Preset}); err != nil {
 		return r, err
 	}
+	if r.Preset.Format == state.LadderFormat {
+		return r, state.InvalidField("preset", "has the format hls, but a ladder cannot be a version of a film: choose another")
+	}
 	r.Preset.Name = state.PresetKey(ask.Preset)
 	if saved, ok := c.View().Preset(c.UserID(), r.Preset.Name); ok {
 		r.Preset.Title = saved.Title

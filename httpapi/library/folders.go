@@ -56,7 +56,7 @@ func (c call) listFolder() error {
 		answer.Folders = append(answer.Folders, api.FolderName{Name: in.Name, Path: below(f.Path, in.Name), Kind: in.Kind})
 	}
 	for _, m := range f.Files {
-		if m.Content.Kind == state.Sidecar {
+		if m.Content.Kind == state.Sidecar || m.IsLadder() {
 			answer.Files = append(answer.Files, c.placedFile(&m, below(f.Path, m.FileName())))
 		} else {
 			answer.Items = append(answer.Items, c.viewer.Item(&m))

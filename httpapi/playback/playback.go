@@ -10,7 +10,7 @@ import (
 )
 
 func (c call) playback() error {
-	m, err := c.Library().Item(c.Param("ref"))
+	m, err := c.Library().Playable(c.Param("ref"))
 	if err != nil {
 		return err
 	}

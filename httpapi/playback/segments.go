@@ -6,7 +6,7 @@ import (
 )
 
 func (c call) listSegments() error {
-	m, err := c.Library().Item(c.Param("ref"))
+	m, err := c.Library().Playable(c.Param("ref"))
 	if err != nil {
 		return err
 	}

@@ -107,7 +107,7 @@ func (s *Server) Text(ctx context.Context, m *state.Media) ([]byte, error) {
 
 // songLyrics sends the lyrics of a song.
 func (c call) songLyrics() error {
-	m, err := c.Library().Item(c.Param("ref"))
+	m, err := c.Library().Playable(c.Param("ref"))
 	if err != nil {
 		return err
 	}

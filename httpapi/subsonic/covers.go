@@ -58,7 +58,7 @@ func (c *Call) CoverItem() (state.Media, error) {
 			return *m, nil
 		}
 	}
-	m, err := c.User.Item(id)
+	m, err := c.User.Playable(id)
 	if err == nil && library.PictureVersion(c.User.View(), &m) == "" && m.AlbumKey().Album != "" {
 		if a, err := c.readAlbum(c.User.View().AlbumIDOf(&m)); err == nil {
 			return *a.Cover, nil

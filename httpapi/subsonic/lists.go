@@ -140,7 +140,7 @@ func (c *Call) getSimilarSongs() (*Element, error) {
 	genre := ""
 	if a, err := c.readAlbum(id); err == nil {
 		genre = a.Cover.Song().Genre
-	} else if m, err := c.User.Item(id); err == nil {
+	} else if m, err := c.User.Playable(id); err == nil {
 		genre = m.Song().Genre
 	}
 	q := c.query("count", "", 50)

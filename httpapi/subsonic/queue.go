@@ -21,7 +21,7 @@ func (c *Call) readQueue() (q state.PlayQueue, songs list, current int) {
 		if i == q.Current {
 			current = len(songs)
 		}
-		if m, ok := c.User.View().Media(id); ok && c.User.View().MayRead(c.User.ID, &m) {
+		if m, ok := c.User.View().Media(id); ok && !m.IsLadder() && c.User.View().MayRead(c.User.ID, &m) {
 			songs = append(songs, c.song("entry", &m))
 		} else if i == q.Current {
 			q.Seconds = 0 // play the next song from its start

@@ -15,7 +15,7 @@ import (
 // sendSong sends a song: the original file, or a transcoded version if the app asks for one and
 // is not downloading.
 func (c call) sendSong(args url.Values, saved bool) error {
-	m, err := c.Library().Item(args.Get("id"))
+	m, err := c.Library().Playable(args.Get("id"))
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (c call) sendTranscoded(m state.Media, sound Transcoding) error {
 // redirectToVideo redirects to the HLS stream of a film, or to its first subtitle track, with a signed
 // URL that needs no password.
 func (c call) redirectToVideo(id string, captions bool) error {
-	m, err := c.Library().Item(id)
+	m, err := c.Library().Playable(id)
 	if err != nil {
 		return err
 	}

@@ -48,6 +48,9 @@ func (p *Planner) Compare(ctx context.Context, c Comparison, q api.PreviewQuery)
 	if p.cfg.Encoder == nil {
 		return api.Preview{}, errCannotSample
 	}
+	if c.Format == media.LadderFormat {
+		return api.Preview{}, errLadderComparison
+	}
 	before, after, err := p.planComparison(ctx, c)
 	if err != nil {
 		return api.Preview{}, UserError(err)

@@ -207,11 +207,14 @@ func outputName(name, format string) (string, error) {
 		return "", state.InvalidField("output_name", "must be a file name, such as result.%s", format)
 	case strings.Contains(name, "/"):
 		return "", state.InvalidField("output_name", "must be a file name without folders: move the result afterwards")
-	case ext == "."+format:
+	case ext == "."+format, format == media.LadderFormat && ext == ".zip":
 	case slices.ContainsFunc(spec.Formats(), func(f spec.Format) bool { return ext == "."+f.Name }):
 		return "", state.InvalidField("output_name", "ends in %s, but the format is %s: change one of them", ext, format)
 	default:
 		name += "." + format
+	}
+	if format == media.LadderFormat {
+		name = withLadderEnding(name)
 	}
 	if state.CheckMediaName(name) != nil {
 		return "", state.InvalidField("output_name", "must be text of at most %d bytes, without control characters", state.MaxNameLen)

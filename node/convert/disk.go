@@ -16,6 +16,8 @@ type Demand struct {
 	Beside int64 // while the result is written
 	Before int64 // the most until then
 
+	Unpacked bool // malla transcode makes a folder of it, which takes as much again
+
 	Split  bool   // so that node is the one that was asked
 	Upload string // that still brings the input, or ""
 	Others int64  // that all other nodes of a mesh need together
@@ -56,6 +58,7 @@ func (d *draft) size() plan.Size { return d.plan.Size().Knowing(d.trackSizes) }
 func (p *Planner) demand(item *state.Media, d *draft, parts plan.Parts) Demand {
 	const mostLinked = ffmpeg.MaxFiles * blobs.ChunkSize
 	need, source := Demand{Result: parts.Video + parts.Audio}, item.Content.Blob.Size
+	need.Unpacked = p.cfg.LocalFiles && d.plan.Format.IsLadder()
 	if d.arriving {
 		need.Upload = string(item.ID)
 	}

@@ -55,6 +55,9 @@ func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
 // draftWithFiles is like [newDraft] for drafts that share their subtitle files.
 func draftWithFiles(item state.Media, ask state.Conversion, files func() (subtitleFiles, error)) (*draft, error) {
 	request, err := parseRequest(ask)
+	if err == nil {
+		err = checkLadderUse(&item, request.Format.Name, ask)
+	}
 	if err == nil && item.Within != nil {
 		request, err = request.ForRange(item.Within.Seconds())
 	}

@@ -35,6 +35,9 @@ func (p *Planner) QuickEstimate(ctx context.Context, item state.Media, ask state
 		return api.QuickEstimate{}, err
 	}
 	defer leave()
+	if d.plan.Format.IsLadder() {
+		return api.QuickEstimate{}, errLadderEstimate
+	}
 	if err := d.plan.Sampler().Check(); err != nil {
 		return api.QuickEstimate{}, UserError(err)
 	}

@@ -147,7 +147,7 @@ func (u User) ListEntries(s Entry) iter.Seq[Entry] {
 				return
 			}
 		}
-		for _, in := range []func(func(*state.Media) bool){u.View().MediaIn(s.Owner, s.Folder), u.View().SidecarsIn(s.Owner, s.Folder)} {
+		for _, in := range []func(func(*state.Media) bool){u.View().ItemsIn(s.Owner, s.Folder), u.View().SidecarsIn(s.Owner, s.Folder)} {
 			for m := range in {
 				if !yield(Entry{Path: below(m.FileName()), Owner: s.Owner, File: m}) {
 					return

@@ -98,6 +98,9 @@ const unknownExtension = "bin"
 // "invoice.html" becomes "invoice.html.mp3". If the type is unknown, any audio or video extension
 // is kept.
 func FileName(name, kind string) string {
+	if kind == "application/zip" { // a ladder
+		return FileNamed(strings.TrimSuffix(name, ".zip"), "zip")
+	}
 	stem, known := strings.TrimRight(fileText(name), " ."), extensions[kind]
 	dot := strings.LastIndexByte(stem, '.')
 	ending := stem[dot+1:]

@@ -101,8 +101,10 @@ func (u User) Folder(where string, q Query) (Folder, error) {
 		all = append(all, entry{"1" + state.NaturalKey(m.FileName()) + "\x00" + m.FileName(), nil, m})
 		return true
 	}
-	u.View().MediaIn(owner, f.ID)(add)
-	if !q.OnlyItems {
+	if q.OnlyItems {
+		u.View().MediaIn(owner, f.ID)(add)
+	} else {
+		u.View().ItemsIn(owner, f.ID)(add)
 		u.View().SidecarsIn(owner, f.ID)(add)
 	}
 	slices.SortFunc(all, func(a, b entry) int { return cmp.Compare(a.at, b.at) })

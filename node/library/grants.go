@@ -20,6 +20,9 @@ func (u User) Grant(g state.Grant, to string) (state.Grant, error) {
 		if err != nil {
 			return g, err
 		}
+		if err := m.CheckPlayable("ref"); err != nil { // no list would show it to the other user
+			return g, err
+		}
 		g.Ref = string(m.ID)
 	case state.OneAlbum:
 		var err error

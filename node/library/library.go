@@ -110,7 +110,16 @@ func (u User) Item(ref string) (state.Media, error) {
 	})
 }
 
-// ItemsOf resolves item names, paths or ids. Errors refer to the given request field.
+// Playable is like Item, but refuses a ladder.
+func (u User) Playable(ref string) (state.Media, error) {
+	m, err := u.Item(ref)
+	if err != nil {
+		return m, err
+	}
+	return m, m.CheckPlayable("ref")
+}
+
+// ItemsOf resolves the names, paths or ids of items that are to be played. Errors refer to the given request field.
 func (u User) ItemsOf(field string, refs []string) ([]state.MediaID, error) {
 	if len(refs) > state.MaxPlaylist {
 		return nil, state.InvalidField(field, "has %d items: at most %d are allowed per request", len(refs), state.MaxPlaylist)
@@ -123,6 +132,9 @@ func (u User) ItemsOf(field string, refs []string) ([]state.MediaID, error) {
 			return nil, err // this node may lag behind the mesh
 		case err != nil:
 			return nil, state.InvalidField(field, "contains %q, but there is no file of that name, path or id", state.Shorten(ref))
+		}
+		if err := m.CheckPlayable(field); err != nil {
+			return nil, err
 		}
 		ids = append(ids, m.ID)
 	}

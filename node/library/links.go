@@ -39,6 +39,10 @@ func (u User) Link(s *state.Share, to LinkTarget) error {
 	case to.Playlist != "":
 		s.Scope, s.Ref = state.OnePlaylist, to.Playlist
 	default:
+		if m, err := u.Item(to.Media[0]); err == nil && m.IsLadder() && len(to.Media) == 1 { // it needs a link of its own
+			s.Media = m.ID
+			return nil
+		}
 		ids, err := u.ItemsOf("media", to.Media)
 		if err != nil {
 			return err

@@ -125,7 +125,7 @@ func (u User) PinnedFiles(p *state.Pin) iter.Seq[*state.Media] {
 }
 
 func filesBelow(v *state.View, owner state.UserID, id state.FolderID, yield func(*state.Media) bool) bool {
-	for _, files := range []iter.Seq[*state.Media]{v.MediaIn(owner, id), v.SidecarsIn(owner, id)} {
+	for _, files := range []iter.Seq[*state.Media]{v.ItemsIn(owner, id), v.SidecarsIn(owner, id)} {
 		for m := range files {
 			if !yield(m) {
 				return false

@@ -14,7 +14,7 @@ import (
 // SavePosition records the user's playback position in an item, whether they have finished it, or both.
 // All nodes know within a few seconds.
 func (u User) SavePosition(ref string, seconds *float64, seen *bool) error {
-	m, err := u.Item(ref)
+	m, err := u.Playable(ref)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (u User) SavePosition(ref string, seconds *float64, seen *bool) error {
 // Dismiss hides an item from the user's resume list until they play it again, or puts it back. The
 // position is kept.
 func (u User) Dismiss(ref string, dismissed bool) error {
-	m, err := u.Item(ref)
+	m, err := u.Playable(ref)
 	if err != nil {
 		return err
 	}

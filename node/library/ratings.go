@@ -43,7 +43,7 @@ const maxClockSkew = 24 * time.Hour
 // heard is how much was played, which may be too little to count; nil means that it counts. count
 // is a play count imported from another program, of which this play is the latest, or 0.
 func (u User) Play(ref string, at time.Time, heard *time.Duration, count int) (state.Media, error) {
-	m, err := u.Item(ref)
+	m, err := u.Playable(ref)
 	if err != nil {
 		return m, err
 	}
@@ -96,7 +96,7 @@ type RatingChange struct {
 
 // Rate updates the user's favourite mark, rating or saved-for-later mark for an item.
 func (u User) Rate(ref string, v RatingChange) (state.Rating, error) {
-	m, err := u.Item(ref)
+	m, err := u.Playable(ref)
 	if err != nil {
 		return state.Rating{}, err
 	}

@@ -154,7 +154,8 @@ func (u User) SetOriginal(ref, original string, superseded bool) (state.Media, e
 		return m, err
 	}
 	from, err := u.Own(original)
-	if err != nil || u.View().DescendsFrom(from.ID, m.ID) || from.Content.Kind == state.Sidecar || m.Content.Kind == state.Sidecar {
+	isMedia := func(m state.Media) bool { return m.Content.Kind != state.Sidecar && !m.IsLadder() }
+	if err != nil || u.View().DescendsFrom(from.ID, m.ID) || !isMedia(from) || !isMedia(m) {
 		return m, state.InvalidField("original_id", "must be another of your songs or videos, and no conversion of this one")
 	}
 	if _, err := u.Propose(state.SetOriginals{Items: []state.Converted{{ID: m.ID, From: from.ID, Superseded: superseded}}}); err != nil {

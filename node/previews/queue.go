@@ -46,6 +46,9 @@ func (q *queue) nextRequested(view *state.View, now time.Time, self state.NodeID
 			m, ok = view.File(m.Within.Media)
 		}
 		q.requested = q.requested[1:]
+		if m.IsLadder() { // it has its own
+			continue
+		}
 		later := m.Looks.Has(state.WaveformLater)
 		if at, inPlace := servingNode(view, &m); inPlace && at != self && !later {
 			continue // the whole file would have to be copied from its node

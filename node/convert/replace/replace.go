@@ -103,6 +103,8 @@ func ForFilms(r spec.Request) (spec.Request, error) {
 	switch {
 	case r.Format.Kind != media.Video:
 		return refuse("purpose", "must be for video, such as save-space: only films are replaced")
+	case r.Format.IsLadder():
+		return refuse("purpose", "has the format hls, but a ladder cannot be a version of a film: choose another")
 	case r.NamesAudioCodec():
 		return refuse("options.audio_codec", "cannot be used to replace films, because their audio is always copied; omit it")
 	case r.AudioLanguages == spec.NoTracks:
