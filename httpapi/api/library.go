@@ -146,7 +146,7 @@ type PlacedFile struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"` // unique name, as used in lists
 	Path      string    `json:"path"` // empty if the file was just added and has no path yet
-	Kind      string    `json:"kind"` // audio, video or file
+	Kind      string    `json:"kind"` // audio, video, file or ladder
 	Size      int64     `json:"size"` // bytes
 	SHA256    string    `json:"sha256"`
 	WrittenAt time.Time `json:"written_at,omitzero"` // modification time of the original file

@@ -6,7 +6,7 @@ import "time"
 type Media struct {
 	ID     string `json:"id"`
 	Name   string `json:"name"`
-	Kind   string `json:"kind"`              // audio or video
+	Kind   string `json:"kind"`              // audio or video; ladder for a result of the format hls, which lists leave out
 	Type   string `json:"type"`              // MIME type
 	Codecs string `json:"codecs,omitempty"`  // RFC 6381 codecs, to test browser support, such as avc1.64001f, mp4a.40.2
 	UseHLS bool   `json:"use_hls,omitempty"` // players would stop early or choose the wrong track of the file itself

@@ -13,7 +13,7 @@ import (
 type TempFile struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
-	Kind      string    `json:"kind,omitempty"` // audio or video
+	Kind      string    `json:"kind,omitempty"` // audio, video or ladder
 	Size      int64     `json:"size_bytes"`
 	SHA256    string    `json:"sha256"`
 	JobID     string    `json:"job_id,omitempty"` // of the job that made it

@@ -4,7 +4,7 @@
 import * as api from '../api.js';
 import { openConvert } from './convert.js';
 import { bytes } from '../format.js';
-import { kindOf, learn } from './formats.js';
+import { isLadder, kindOf, learn } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t } from '../i18n.js';
 import { reductionText } from './jobtext.js';
@@ -14,7 +14,8 @@ import { openCompare } from './view/compare.js';
 /** @typedef {import('./jobs.js').Job} Job */
 
 /** Whether a job has made a video that still exists. @param {Job} job */
-export const isComparable = (job) => job.status === 'completed' && kindOf(job.output_format) === 'video' && Boolean(job.output_file || job.result);
+export const isComparable = (job) =>
+  job.status === 'completed' && kindOf(job.output_format) === 'video' && !isLadder(job.output_format) && Boolean(job.output_file || job.result);
 
 /** The input of a replacing rule is not where it was. @param {Job} job */
 const pathOf = ({ job_id: id, rule_id: rule, proved, input_id: item = '' }) =>

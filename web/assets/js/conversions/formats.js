@@ -40,6 +40,9 @@ export function learn() {
  */
 export const kindOf = (format) => known.value.formats.find(({ name }) => name === format)?.kind ?? '';
 
+/** Whether a format makes a video for a web site: a zip file that only a link can play, and that has no estimate. @param {string} [format] */
+export const isLadder = (format) => format === 'hls';
+
 /**
  * The translation of a key if there is one, else the node's English text.
  * @param {string} key

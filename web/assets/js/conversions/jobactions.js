@@ -1,11 +1,13 @@
 // @ts-check
 // The buttons of a job in the list.
 //
-// For tests and scripts: a temporary result has .job-expiry and [data-action=keep|discard]; a finished job has [data-action=compare|again].
+// For tests and scripts: a temporary result has .job-expiry and [data-action=keep|discard]; a finished job has [data-action=compare|again],
+// and a ladder in the library [data-action=delete].
 
 import { h } from '../../vendor/preact/preact.js';
 import { compare, convertAgain, isComparable } from './afterwards.js';
 import { Button, Select } from '../ui/components.js';
+import { isLadder } from './formats.js';
 import { t } from '../i18n.js';
 import { openJob } from './jobdetails.js';
 import { cancel, outputAction, retry, setPriority } from './jobs.js';
@@ -31,10 +33,11 @@ function Buttons({ job }) {
   const use = (/** @type {string} */ action) => () => new Promise((done) => { outputAction.emit(action, job, done); });
   const over = isOver(job);
   const repeats = job.status === 'completed' && Boolean(job.input_id) && !job.rule_id;
+  const ladder = isLadder(job.output_format);
+  const uses = [['download', 'action.download'], ['share', 'action.share'], ...(ladder ? [] : [['play', 'jobs.play']])];
   return h('div', { class: 'job-actions' },
-    output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
-      key: action, icon: action, action, class: 'compact', run: use(action),
-    }, t(text))),
+    output && uses.map(([action, text]) => h(Button, { key: action, icon: action, action, class: 'compact', run: use(action) }, t(text))),
+    ladder && output && !result && h(Button, { key: 'delete', icon: 'trash', action: 'delete', class: 'compact', run: use('delete') }, t('delete.confirm')),
     isComparable(job) && h(Button, { key: 'compare', icon: 'eye', action: 'compare', class: 'compact', run: () => compare(job) }, t('compare.title')),
     repeats && h(Button, { key: 'again', icon: 'convert', action: 'again', class: 'compact', run: () => convertAgain(job) }, t('convert.again')),
     result && [

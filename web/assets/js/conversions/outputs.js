@@ -1,12 +1,12 @@
 // @ts-check
-// Plays, downloads and shares the output of a job, which is in the library or a temporary file.
+// Plays, downloads, shares and deletes the output of a job, which is in the library or a temporary file.
 //
 // For tests and scripts: #temp-player in #sheet.
 
 import { h } from '../../vendor/preact/preact.js';
 import { useEffect, useRef } from '../../vendor/preact/hooks.js';
 import { useSignal } from '../../vendor/preact/signals.js';
-import { playAt } from '../library/actions.js';
+import { playAt, remove } from '../library/actions.js';
 import * as api from '../api.js';
 import { openSheet } from '../ui/dialog.js';
 import { toast } from '../ui/frame.js';
@@ -60,6 +60,7 @@ async function useItem(action, { output_id: id, output_file: name = '' }) {
     const item = await api.media(id || name); // it may have been renamed
     if (action === 'play') playAt([item], 0);
     else if (action === 'share') openShare(item);
+    else if (action === 'delete') remove([item]);
     else download(item);
   } catch (error) {
     throw error.status === 404 ? new Error(t('jobs.outputGone', { name })) : error;

@@ -10,7 +10,7 @@ import * as api from '../api.js';
 import { Checkbox, Choice } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { bytes, span } from '../format.js';
-import { purposeText } from './formats.js';
+import { isLadder, purposeText } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
 import { FolderPicker } from '../library/folderpicker.js';
@@ -90,7 +90,9 @@ function RuleForm({ folder, playlists }) {
     files.value === 'playlist' && h(SelectField, { name: 'playlist', label: t('rules.files.playlist'), choices: playlists.map(({ id, name }) => [id, name]) }),
     files.value === 'next_episodes' &&
       numberField('next_episodes', 'rules.files.next_episodes', { value: '3', min: 1, max: 50, hint: t('rules.episodes.hint') }),
-    h(SelectField, { name: 'preset', label: t('rules.preset'), choices: presets.value.map((one) => [one.name, purposeText(one)]) }),
+    h(SelectField, {
+      name: 'preset', label: t('rules.preset'), choices: presets.value.filter((one) => !isLadder(one.format)).map((one) => [one.name, purposeText(one)]),
+    }),
     h('details', { class: 'convert-options' },
       h('summary', null, t('rules.conditions')),
       h('div', { class: 'convert-more' }, h('div', { class: 'fields' },

@@ -117,5 +117,6 @@ export default {
   'jobs.someFailed.other': '{n} conversions failed',
   'series.convert': 'Convert: {season}',
   'folder.convert': 'Convert this folder',
+  'folder.ladder': 'Video for a web site',
   'folder.convertNone': 'This folder has no audio or video files.',
 };

@@ -117,5 +117,6 @@ export default {
   'jobs.someFailed.other': '{n} conversiones fallaron',
   'series.convert': 'Convertir: {season}',
   'folder.convert': 'Convertir esta carpeta',
+  'folder.ladder': 'Vídeo para un sitio web',
   'folder.convertNone': 'Esta carpeta no tiene archivos de audio ni de vídeo.',
 };

@@ -293,6 +293,15 @@ export const messages = {
     'debe tener de 1 a {1} caracteres, sin barras ni un punto al principio, como Tableta infantil',
   'there are %d presets already: delete one': 'ya hay {1} preajustes: elimina uno',
   'you have %d rules already: delete one': 'ya tienes {1} reglas: elimina una',
+  'has the format hls, but a ladder cannot be a version of a film: choose another':
+    'tiene el formato HLS, pero un vídeo para un sitio web no puede ser una versión de una película: elige otro',
+  'is hls, but a ladder cannot be a version of a film: choose another':
+    'es HLS, pero un vídeo para un sitio web no puede ser una versión de una película: elige otro',
+  'is hls, for which there are no estimates: convert without one': 'es HLS, que no tiene estimaciones: convierte sin estimar',
+  'a ladder cannot be compared with its original: share it by a link, and play that':
+    'un vídeo para un sitio web no se puede comparar con su original: compártelo con un enlace y reprodúcelo',
+  'is a video for a web site, which can only be downloaded or shared by a link: use the film that it was made from':
+    'es un vídeo para un sitio web, que solo se puede descargar o compartir con un enlace: usa la película original',
   'is for audio, so it takes no videos: choose another': 'es para audio, así que no admite vídeos: elige otro',
   'is not in your library: specify a path as in GET /folders, or / for the whole library':
     'no está en tu biblioteca: escribe una ruta como en Carpetas, o / para toda la biblioteca',

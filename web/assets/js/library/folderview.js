@@ -3,7 +3,7 @@
 //
 // For tests and scripts: #folder-path, #folder-new, #folder-save, #folder-convert, #libraries [data-library=NAME], #folders
 // [data-folder=NAME] with [data-action=more],
-// #folder-files [data-file=NAME].
+// #folder-files [data-file=NAME], with [data-action=more] for a ladder.
 
 import { h } from '../../vendor/preact/preact.js';
 import { addressOf, asked, go } from '../router.js';
@@ -22,10 +22,12 @@ import { Button, icon } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { KeepCopy, PinMark, pinOffer } from '../machines/pins.js';
 import { openNewRule } from '../conversions/ruleform.js';
+import { remove as removeItems } from './actions.js';
+import { openShare } from '../sharing/share.js';
 import { onlyPlays } from '../state.js';
 
 /** @typedef {{name: string, path: string, kind?: string}} Folder */
-/** @typedef {{id: string, name: string, path: string, size: number, problem?: string}} PlacedFile */
+/** @typedef {{id: string, name: string, path: string, kind: string, size: number, problem?: string}} PlacedFile */
 
 
 const addressOfFolder = (/** @type {string} */ path, of = asked('of')) => addressOf('library', { show: 'folders', of, folder: path });
@@ -96,12 +98,12 @@ function Row({ folder: { name, path, kind = '' } }) {
 
 /** Opens the Convert dialog for the audio and video files in a folder and below it. @param {string} path */
 async function convert(path) {
-  const [owner, files] = [asked('of'), /** @type {(PlacedFile & {kind: string})[]} */ ([])];
+  const [owner, files] = [asked('of'), /** @type {PlacedFile[]} */ ([])];
   try {
     let cursor = '';
     do {
       const part = await api.list(folderList(path), { tree: 'true', versions: 'false', owner, cursor });
-      files.push(...part.files.filter((/** @type {{kind: string}} */ { kind }) => kind !== 'file'));
+      files.push(...part.files.filter((/** @type {{kind: string}} */ { kind }) => kind === 'audio' || kind === 'video'));
       cursor = part.next;
     } while (cursor);
   } catch (error) {
@@ -131,12 +133,20 @@ const chooseKind = (path, kind) => openSheet({
 
 /** @param {{file: PlacedFile}} props */
 function File({ file }) {
-  const name = lastOf(file.path);
-  return h('li', { class: 'folder', 'data-file': name },
-    h('button', { class: 'folder-file', type: 'button', title: t('action.downloadName', { name }), onClick: () => download(/** @type {any} */ (file)) },
-      icon('file'),
-      h('span', null, h('bdi', null, name), file.problem && h('span', { class: 'folder-problem small bad' }, localised(file.problem)))),
-    h('span', { class: 'number small muted' }, bytes(file.size)));
+  const [name, item, isLadder] = [lastOf(file.path), /** @type {any} */ (file), file.kind === 'ladder'];
+  const entries = () => [
+    { action: 'download', icon: 'download', text: t('action.download'), run: () => download(item) },
+    mayChange() && { action: 'share', icon: 'share', text: t('action.share'), run: () => openShare(item) },
+    mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => removeItems([item]) },
+  ];
+  return h('li', { class: 'folder', 'data-file': name, onContextMenu: isLadder ? contextMenu(entries) : undefined },
+    h('button', { class: 'folder-file', type: 'button', title: t('action.downloadName', { name }), onClick: () => download(item) },
+      icon(isLadder ? 'film' : 'file'),
+      h('span', null, h('bdi', null, name),
+        isLadder && h('span', { class: 'folder-problem small muted' }, t('folder.ladder')),
+        file.problem && h('span', { class: 'folder-problem small bad' }, localised(file.problem)))),
+    h('span', { class: 'number small muted' }, bytes(file.size)),
+    isLadder && h(MoreButton, { name, entries }));
 }
 
 /** @param {string} path of the parent folder */

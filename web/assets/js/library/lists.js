@@ -282,6 +282,7 @@ function applyPending() {
 
 /** @param {Item} item */
 function take(item) {
+  if (item.kind === 'ladder') return refreshFolders(); // only folders show it
   if (item.songs) { // an album in one file: its tracks have their own events
     eachMediaList((list) => list.drop(item.id));
     return refreshOthers();

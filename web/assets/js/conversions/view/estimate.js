@@ -1,10 +1,11 @@
 // @ts-check
 // The size and the time that a conversion will have, as a range while they are unsure.
 //
-// For tests and scripts: #convert-estimate[data-state=waiting|refining|done|failed][data-grows], #convert-output.
+// For tests and scripts: #convert-estimate[data-state=waiting|refining|done|failed|none][data-grows], #convert-output.
 
 import { h } from '../../../vendor/preact/preact.js';
 import { bytes, listed, minutes, span } from '../../format.js';
+import { isLadder } from '../formats.js';
 import { t, tn } from '../../i18n.js';
 import { changeText } from '../jobtext.js';
 import { outputText } from '../orderform.js';
@@ -42,11 +43,12 @@ function workText({ expected, duration_range_seconds: range, machines, wait_seco
 
 /** @param {{order: import('../order.js').Order, samples: import('./samples.js').Samples}} props */
 export function Estimate({ order, samples: { plan, estimate: { value: estimate }, estimateFailure: { value: failure }, refusal } }) {
-  const state = failure || refusal.value ? 'failed' : !estimate ? 'waiting' : estimate.next ? 'refining' : 'done';
+  const withoutEstimate = isLadder(plan.value?.output_format) ? 'none' : 'waiting';
+  const state = failure || refusal.value ? 'failed' : !estimate ? withoutEstimate : estimate.next ? 'refining' : 'done';
   const before = plan.value?.input_size_bytes ?? 0;
   const saved = estimate && before ? 100 - (100 * estimate.expected.size_bytes) / before : 0;
   const grows = saved <= -0.5;
-  const after = estimate ? sizeAndChange(estimate, saved) : t(state === 'failed' ? 'estimate.none' : 'estimate.waiting');
+  const after = estimate ? sizeAndChange(estimate, saved) : t(state === 'failed' ? 'estimate.none' : state === 'none' ? 'estimate.ladder' : 'estimate.waiting');
   return h('div', { id: 'convert-estimate', class: 'convert-estimate', 'data-state': state, 'data-grows': grows },
     h('div', { role: 'status', 'aria-busy': state === 'refining' },
       h('strong', null, plan.value ? `${bytes(before)} → ${after}` : state === 'waiting' && after),

@@ -39,7 +39,8 @@ export function FilmView({ order }) {
   const { tracks = [], options: planned = {}, input_seconds: seconds, input_size_bytes: size = 0 } = samples.plan.value ?? {};
   const { pictures } = samples;
   const isCopied = tracks.some(({ type, action }) => type === 'video' && action === 'copy');
-  const [codec, crop, burn] = ['video_codec', 'crop', 'burn_subtitles'].map((name) => draft.options.value.find((option) => option.name === name));
+  const [codec, crop, burn, ladder] = ['video_codec', 'crop', 'burn_subtitles', 'ladder']
+    .map((name) => draft.options.value.find((option) => option.name === name));
   const own = {
     video_codec: null, crf: null, from: null, to: null,
     crop: crop && h(CropField, { key: 'crop', form, option: crop, found: planned.crop }),
@@ -53,6 +54,7 @@ export function FilmView({ order }) {
       h('div', { class: 'convert-settings' },
         h(PresetField, { order }),
         h(FormatField, { form, kinds: order.kinds }),
+        ladder && h('p', { id: 'convert-ladder', class: 'hint' }, t('convert.ladderHint')),
         codec && h(CodecField, { form, option: codec }),
         codec && h(QualityField, { form, size, isCopied }),
         h(VideoTrack, { tracks }),

@@ -2,7 +2,7 @@
 // Asks the node what a conversion would do: its plan, a frame before and after, and its size and time. A change cancels what it makes obsolete.
 
 import { computed, effect, signal } from '../../../vendor/preact/signals.js';
-import { kindOf } from '../formats.js';
+import { isLadder, kindOf } from '../formats.js';
 import { refusalOf } from '../order.js';
 import { askNode, Pictures } from './pictures.js';
 import { subtitleFields } from '../subtitlefiles.js';
@@ -120,7 +120,8 @@ export class Samples {
     });
     const planned = () => {
       const { output_format: format = '', options } = this.plan.value ?? {};
-      return this.isPlanned.value && this.#pictured.value === this.#planned.value ? { output_format: format, options, ...this.#files(format) } : null;
+      const isDue = this.isPlanned.value && this.#pictured.value === this.#planned.value;
+      return isDue && !isLadder(format) ? { output_format: format, options, ...this.#files(format) } : null;
     };
     const forgetting = effect(() => { if (!this.isPlanned.value) [this.estimate.value, this.estimateFailure.value, this.#crf.value] = [null, '', 0]; });
     const estimating = whenever(planned, (request, cancelled) => this.#refine(request, cancelled), (error) => {
