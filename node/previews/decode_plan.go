@@ -19,6 +19,7 @@ type decodePlan struct {
 	every                   float64       // seconds between thumbnails
 	apart                   float64       // seconds between poster candidates
 	keys                    bool          // decode only keyframes
+	lastFrame               bool          // the last frame counts, however short it is
 	cover                   *media.Stream // nil if there is none left to try
 	coverWidth, coverHeight int
 	coverMatrix             string        // see [matrixOption], if the cover is a video
@@ -144,7 +145,11 @@ func rawPictures(name string) []string {
 
 // pictures returns the output arguments that extract a frame every apart seconds.
 func (p decodePlan) pictures(film media.Stream, apart float64, most, pixels int, name string) []string {
-	filter := ffmpeg.PlainColorFilter(film) + "fps=1/" + ffmpeg.Number(apart) + ":start_time=0," + size(fit(film, pixels))
+	filter := ffmpeg.PlainColorFilter(film) + "fps=1/" + ffmpeg.Number(apart) + ":start_time=0"
+	if p.lastFrame {
+		filter += ":eof_action=pass"
+	}
+	filter += "," + size(fit(film, pixels))
 	if p.toneMaps() {
 		filter += tonemap.Filter(film.Color) + ",format=yuv444p" + tonemap.Tags + ",scale=" + strings.TrimPrefix(plainPixels, ":")
 	} else {

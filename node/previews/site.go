@@ -13,6 +13,7 @@ const sitePosterPixels = 1920
 // Thumbnails returns the thumbnail track of a video and its sprite sheets by their names, and the second that makes the best poster.
 func (d *Decoder) Thumbnails(ctx context.Context, v ffmpeg.InputFile) (files map[string][]byte, posterAt float64, err error) {
 	p := planPreviews(v.Info, nil)
+	p.lastFrame = true // the keyframes of a short clip are only one
 	seen, err := d.decodePreviews(ctx, v, p)
 	if err != nil {
 		return nil, 0, err
