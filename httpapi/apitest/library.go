@@ -103,7 +103,7 @@ func (l *Library) Convert(ctx context.Context, item state.Media, ask state.Conve
 	if ask.Purpose == "phone" && format == "" {
 		format = "webm"
 	}
-	if format != "mp3" && format != "webm" {
+	if format != "mp3" && format != "webm" && format != state.LadderFormat {
 		return state.Job{}, 0, state.InvalidField("output_format", "%q is none of mp3, webm", format)
 	}
 	var o struct{ CRF *int }

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/fileref"
 	"malla/httpapi/cli/outcome"
 )
 
@@ -76,7 +78,11 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 		case !c.JSON && job.Estimate:
 			fmt.Fprintln(env.Stdout, sanitize(q.InputFile+": "+outcome.EstimateText(job)))
 		case !c.JSON:
-			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).Ref(job.OutputID)))
+			known := s.namesakes(env.ctx, api.Media{Name: job.OutputFile})
+			if known != nil && job.OutputFormat == state.LadderFormat { // lists leave it out
+				known.Add(fileref.File{ID: job.OutputID, Name: job.OutputFile})
+			}
+			fmt.Fprintln(env.Stdout, sanitize(known.Ref(job.OutputID)))
 		}
 		ended = append(ended, job)
 		if job.Status != api.Completed {

@@ -148,7 +148,7 @@ func (f *conversion) checkFolder(ctx context.Context, recipe string) (finished b
 // checkRenaming returns an error if no other folder can take the name of the destination.
 func (f *conversion) checkRenaming() error {
 	if here, err := os.Stat("."); err == nil && os.SameFile(here, f.replaces) { // the user's shell would be left in a deleted folder
-		return fmt.Errorf("%s is the current folder, which malla cannot replace: run the command elsewhere, or choose %s", f.to, f.folderBelow())
+		return fmt.Errorf("%s is the current folder, which malla cannot replace: choose a folder in it, such as %s", f.to, f.folderBelow())
 	}
 	const absent = ".malla-absent" // Linux compares the mounts before it looks for the file
 	if err := os.Rename(filepath.Join(filepath.Dir(f.to), absent), filepath.Join(f.to, absent)); errors.Is(err, syscall.EXDEV) {
