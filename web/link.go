@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/http"
 	"strconv"
+	"strings"
 )
 
 // A Link holds what the page of a public link shows before any script runs, both to people and to
@@ -17,6 +18,8 @@ type Link struct {
 	Bytes   string // URL of the media file; "" if there are several or access is restricted
 	Type    string // content type of that file
 	Embed   string // oEmbed URL
+
+	Framed bool // it is the small player, which other sites may frame
 
 	Data string // JSON from which link.js renders the page
 }
@@ -34,6 +37,10 @@ func (l Link) Write(w http.ResponseWriter, status int) error {
 	}
 	h := w.Header()
 	h.Set("Content-Security-Policy", CSP())
+	if l.Framed {
+		h.Set("Content-Security-Policy", strings.TrimSuffix(CSP(), noFrames))
+		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
+	}
 	h.Set("Content-Type", contentTypes[".html"])
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Length", strconv.Itoa(page.Len()))

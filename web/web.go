@@ -96,8 +96,11 @@ func policy(images, others string) string {
 		"; img-src 'self' blob: data:" + images +
 		"; media-src 'self' blob:" + others +
 		"; connect-src 'self'" + others +
-		"; worker-src 'self' blob:; manifest-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+		"; worker-src 'self' blob:; manifest-src 'self'; form-action 'self'; base-uri 'none'" + noFrames
 }
+
+// noFrames ends the policy of every page but the small player.
+const noFrames = "; frame-ancestors 'none'"
 
 func isOrigin(s string) bool {
 	host, ok := strings.CutPrefix(s, "http://")

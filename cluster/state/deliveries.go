@@ -142,6 +142,9 @@ func (t *tx) emitAdded(m *Media) {
 	if m.Created == t.index && m.From == "" {
 		t.emit(m.Owner, Event{Type: MediaAddedEvent, At: m.CreatedAt, Media: m.ID})
 	}
+	if m.Created == t.index && m.hasPreviews() { // from an item with the same content, or in its ladder
+		t.emit(m.Owner, Event{Type: PreviewsReadyEvent, At: m.CreatedAt, Media: m.ID})
+	}
 }
 
 // SendDelivery queues a delivery again or, if Number is 0, a test event. Its result is the number.

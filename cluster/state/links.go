@@ -37,6 +37,42 @@ type Terms struct {
 	Room      int64     `json:"room,omitempty"`      // total capacity of an inbox, in bytes
 
 	AnyVersion bool `json:"any_version,omitempty"` // see [Grant.AnyVersion]
+
+	// Both exist since PreserveLevel.
+
+	Embed bool `json:"embed,omitempty"` // other sites may frame its small player
+	CDN   bool `json:"cdn,omitempty"`   // shared caches may keep the segments of its ladder
+}
+
+// levelOr returns the format level that the terms require, or else otherwise.
+func (c Terms) levelOr(otherwise int) int {
+	if c.Embed || c.CDN {
+		return PreserveLevel
+	}
+	return otherwise
+}
+
+// checkPublic refuses to combine embedding or a CDN with terms that tell visitors apart. A frame on another site gets no cookies, and a
+// CDN does not ask the mesh.
+func (c Terms) checkPublic(scope Scope) error {
+	restricted := c.Password != "" || c.Downloads > 0
+	switch {
+	case c.Embed && scope == Inbox:
+		return InvalidField("embed", "is not for upload links")
+	case c.Embed && restricted:
+		return InvalidField("embed", "cannot be combined with a password or a download limit: turn off one of them")
+	case c.CDN && restricted:
+		return InvalidField("cdn", "cannot be combined with a password or a download limit: turn off one of them")
+	}
+	return nil
+}
+
+// checkCDN returns an error if a link has just been given the option, and is not for one ladder.
+func (t *tx) checkCDN(before, after Terms, id MediaID) error {
+	if m := t.view().Item(id); after.CDN && !before.CDN && (m == nil || !m.IsLadder()) {
+		return InvalidField("cdn", "is only for a link to one ladder: convert the video to the format hls first")
+	}
+	return nil
 }
 
 func (c Terms) check(scope Scope, from, until time.Time) error {
@@ -54,7 +90,7 @@ func (c Terms) check(scope Scope, from, until time.Time) error {
 	case scope != Inbox && c.Room != 0:
 		return InvalidField("room", "is only for upload links")
 	}
-	return nil
+	return c.checkPublic(scope)
 }
 
 // A Visit records a visitor who played or downloaded something through a link.
@@ -77,7 +113,7 @@ type OpenLink struct {
 }
 
 func (c OpenLink) level() int {
-	return albumListLevel(c.Share.Album, anyVersionLevel(c.Share.AnyVersion || c.Share.First != "", LinkLevel))
+	return c.Share.levelOr(albumListLevel(c.Share.Album, anyVersionLevel(c.Share.AnyVersion || c.Share.First != "", LinkLevel)))
 }
 
 func (c OpenLink) apply(t *tx) (string, error) {
@@ -114,6 +150,9 @@ func (c OpenLink) apply(t *tx) (string, error) {
 		err = t.checkAnyVersion(s.AnyVersion, s.Media)
 	}
 	if err == nil {
+		err = t.checkCDN(Terms{}, s.Terms, s.Media)
+	}
+	if err == nil {
 		err = t.checkLinkQuota(s.Owner, s.CreatedAt)
 	}
 	if err != nil {
@@ -136,7 +175,9 @@ type ChangeLink struct {
 	At        time.Time `json:"at"`
 }
 
-func (c ChangeLink) level() int { return anyVersionLevel(c.Terms.AnyVersion, LinkLevel) }
+func (c ChangeLink) level() int {
+	return c.Terms.levelOr(anyVersionLevel(c.Terms.AnyVersion, LinkLevel))
+}
 
 func (c ChangeLink) apply(t *tx) (string, error) {
 	old := shares.Get(t.records, "id", key(string(c.ID)))
@@ -147,6 +188,9 @@ func (c ChangeLink) apply(t *tx) (string, error) {
 		return "", err
 	}
 	if err := t.checkAnyVersion(c.Terms.AnyVersion && !old.AnyVersion, old.Media); err != nil {
+		return "", err
+	}
+	if err := t.checkCDN(old.Terms, c.Terms, old.Media); err != nil {
 		return "", err
 	}
 	s := *old

@@ -1,7 +1,9 @@
 package state
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"malla/blobs"
 )
@@ -33,6 +35,9 @@ const MaxPreviewAttempts = 2
 // Wanted reports whether the previews still need to be generated.
 func (l Previews) Wanted() bool { return l.Pack.Ref.IsZero() && l.Failed < MaxPreviewAttempts }
 
+// hasPreviews is always true for a ladder, which has them among its own files.
+func (m *Media) hasPreviews() bool { return m.IsLadder() || !m.Looks.Pack.Ref.IsZero() }
+
 // SupportsPreviews reports whether the mesh's format level supports previews.
 func (v *View) SupportsPreviews() bool { return v.Level() >= previewsLevel }
 
@@ -46,9 +51,14 @@ type SetLooks struct {
 	// Stands lists the items that use this sidecar image as their cover. They are marked as
 	// modified. Since PlaceLevel.
 	Stands []MediaID `json:"stands,omitempty"`
+
+	At time.Time `json:"at,omitzero"` // for the [PreviewsReadyEvent]; since PreserveLevel
 }
 
 func (c SetLooks) level() int {
+	if !c.At.IsZero() {
+		return PreserveLevel
+	}
 	if len(c.Stands) > 0 {
 		return PlaceLevel
 	}
@@ -83,6 +93,9 @@ func (c SetLooks) apply(t *tx) (string, error) {
 		m := *same
 		m.Looks, m.Modified = c.Looks, t.index
 		media.put(t, &m)
+		if m.hasPreviews() && !same.hasPreviews() {
+			t.emit(m.Owner, Event{Type: PreviewsReadyEvent, At: cmp.Or(c.At, m.CreatedAt), Media: m.ID})
+		}
 	}
 	return string(c.ID), nil
 }

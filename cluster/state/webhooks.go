@@ -15,16 +15,17 @@ type WebhookID string
 type EventType string
 
 const (
-	JobCompletedEvent EventType = "job.completed"
-	JobFailedEvent    EventType = "job.failed" // also for a canceled job
-	MediaAddedEvent   EventType = "media.added"
-	NodeDownEvent     EventType = "node.down"
-	NodeUpEvent       EventType = "node.up"
-	TestEvent         EventType = "webhook.test" // is sent only on request
+	JobCompletedEvent  EventType = "job.completed"
+	JobFailedEvent     EventType = "job.failed" // also for a canceled job
+	MediaAddedEvent    EventType = "media.added"
+	PreviewsReadyEvent EventType = "previews.ready" // since PreserveLevel
+	NodeDownEvent      EventType = "node.down"
+	NodeUpEvent        EventType = "node.up"
+	TestEvent          EventType = "webhook.test" // is sent only on request
 )
 
 // EventTypes lists the events that can be subscribed to.
-var EventTypes = []EventType{JobCompletedEvent, JobFailedEvent, MediaAddedEvent, NodeDownEvent, NodeUpEvent}
+var EventTypes = []EventType{JobCompletedEvent, JobFailedEvent, MediaAddedEvent, PreviewsReadyEvent, NodeDownEvent, NodeUpEvent}
 
 // ForAdmins reports whether only administrators get the event.
 func (e EventType) ForAdmins() bool { return e == NodeDownEvent || e == NodeUpEvent }
@@ -64,7 +65,7 @@ type AddWebhook struct {
 }
 
 func (c AddWebhook) level() int {
-	if c.Webhook.Token != "" {
+	if c.Webhook.Token != "" || slices.Contains(c.Webhook.Events, PreviewsReadyEvent) {
 		return PreserveLevel
 	}
 	if c.Webhook.Rest != (Rest{}) {

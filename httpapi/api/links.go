@@ -9,6 +9,15 @@ type Shared struct {
 	ID        string    `json:"id"`
 	ExpiresAt time.Time `json:"expires_at"`
 	Page      string    `json:"page"` // URL of the player page; url is the file itself
+	LinkAddresses
+}
+
+// LinkAddresses are what a web site needs of a link. They are returned only when it is created.
+type LinkAddresses struct {
+	Player   string `json:"player,omitempty"`   // URL of the small player for a frame; it works while the link has embed
+	Stream   string `json:"stream,omitempty"`   // URL of the HLS stream, for a link to one file
+	Manifest string `json:"manifest,omitempty"` // URL of the DASH manifest, for a link to one ladder
+	Poster   string `json:"poster,omitempty"`   // URL of the poster, for a link to one file; it works once the previews are ready
 }
 
 // Share is an active public link.
@@ -38,9 +47,13 @@ type Share struct {
 
 	AnyVersion *bool `json:"any_version,omitempty"` // only for one video: whether it goes on to another version
 
+	Embed bool  `json:"embed,omitempty"` // other sites may frame its small player
+	CDN   *bool `json:"cdn,omitempty"`   // only for one ladder: whether a CDN may cache its segments
+
 	Page string `json:"page,omitempty"` // URL of the web page; returned only when the link is created
 	URL  string `json:"url,omitempty"`  // URL of the file; returned only when the link is created
 	Feed string `json:"feed,omitempty"` // URL of the podcast feed; returned only when the link is created
+	LinkAddresses
 }
 
 // ShareTerms are the options of a public link. Omitted fields keep their current or default value.
@@ -55,6 +68,9 @@ type ShareTerms struct {
 	AddLeftOut bool `json:"add_left_out,omitempty"` // for a link to an album: add the songs that it leaves out
 
 	AnyVersion *bool `json:"any_version,omitempty"` // for one video: when its file is deleted or replaced, another version of the same length is shared instead
+
+	Embed *bool `json:"embed,omitempty"` // let other sites frame its small player; not with a password or a download limit
+	CDN   *bool `json:"cdn,omitempty"`   // for one ladder: let a CDN cache its segments, even after revoking; not with a password or a download limit
 }
 
 // NewShare is a request to create a public link to files, an album or a playlist, or an inbox for

@@ -12,7 +12,7 @@ import (
 // NewWebhook subscribes an address to events.
 type NewWebhook struct {
 	URL    string   `json:"url"`    // http or https; only administrators may use addresses in private networks
-	Events []string `json:"events"` // job.completed, job.failed, media.added; for administrators also node.down, node.up
+	Events []string `json:"events"` // job.completed, job.failed, media.added, previews.ready; for administrators also node.down, node.up
 }
 
 // Webhook is an address that is told about events.

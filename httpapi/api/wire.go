@@ -48,6 +48,10 @@ type Embedded struct {
 	Picture string `json:"thumbnail_url,omitempty"`
 	Width   int    `json:"thumbnail_width,omitempty"`
 	Height  int    `json:"thumbnail_height,omitempty"`
+
+	HTML         string `json:"html,omitempty"` // a frame with the small player, if the link allows embedding
+	PlayerWidth  int    `json:"width,omitempty"`
+	PlayerHeight int    `json:"height,omitempty"`
 }
 
 // AppForm holds the parameters of every Subsonic request.

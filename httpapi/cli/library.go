@@ -214,5 +214,5 @@ func (c ShareCmd) create(env *Env, s *session, ask api.NewShare) (api.Shared, er
 	minutes := min(max(c.Minutes, 1), int(state.MaxShareTime.Minutes()))
 	ask.ExpiresAt = new(time.Now().Add(time.Duration(minutes) * time.Minute).Format(time.RFC3339))
 	made, err := s.MakeShare(env.ctx, ask)
-	return api.Shared{ID: made.ID, URL: made.URL, Page: made.Page, ExpiresIn: minutes, ExpiresAt: made.ExpiresAt}, err
+	return api.Shared{ID: made.ID, URL: made.URL, Page: made.Page, ExpiresIn: minutes, ExpiresAt: made.ExpiresAt, LinkAddresses: made.LinkAddresses}, err
 }

@@ -21,7 +21,7 @@ import (
 type LinksCmd struct {
 	List   LinksListCmd   `cmd:"" default:"withargs" help:"List your public links."`
 	Add    LinksAddCmd    `cmd:"" help:"Create a link to files, folders or a playlist, or an upload link that lets others send you files."`
-	Change LinksChangeCmd `cmd:"" help:"Change the expiry date, password or download limit of a link."`
+	Change LinksChangeCmd `cmd:"" help:"Change the expiry date, password, download limit or embedding of a link."`
 	End    LinksEndCmd    `cmd:"" help:"Revoke links immediately."`
 }
 
@@ -34,6 +34,7 @@ func (LinksCmd) Help() string {
     malla links add --playlist Summer --downloads 3
     malla links add --album "Blue Hour"
     malla links add --playlist Talks --feed --until never
+    malla links add film.mp4 --embed --until never
     malla links add --inbox 2GB --title "Your photos of the wedding"
     malla links change 3f2a91 --until never --password
     malla links end 3f2a91`
@@ -74,10 +75,12 @@ type Terms struct {
 	Password      bool    `help:"Ask for a password and protect the page with it."`
 	PasswordStdin bool    `help:"Read that password from standard input."`
 	NoPassword    bool    `help:"Remove the password."`
+	Embed         *bool   `negatable:"" help:"Let other web sites show its small player in a frame. Not with a password or a download limit."`
+	CDN           *bool   `name:"cdn" negatable:"" help:"Let a CDN cache the segments of a ladder. Revoking the link does not empty the CDN."`
 }
 
 func (c Terms) read(env *Env) (api.ShareTerms, error) {
-	ask := api.ShareTerms{Title: c.Title, Downloads: c.Downloads}
+	ask := api.ShareTerms{Title: c.Title, Downloads: c.Downloads, Embed: c.Embed, CDN: c.CDN}
 	for _, at := range []struct {
 		flag, text string
 		to         **string
@@ -182,9 +185,25 @@ func (c LinksAddCmd) Run(env *Env, s *session) error {
 		address = made.Feed
 	}
 	fmt.Fprintln(env.Stdout, address)
-	_, err = fmt.Fprintln(env.Stderr, termsOf(made))
+	_, err = fmt.Fprintln(env.Stderr, termsOf(made)+siteAddresses(made))
 	s.warnIfLoopback(env, address)
 	return err
+}
+
+// siteAddresses lists what a web site needs of a new link, if it is meant for one.
+func siteAddresses(l api.Share) (lines string) {
+	if !l.Embed && l.Manifest == "" {
+		return ""
+	}
+	if !l.Embed {
+		l.Player = ""
+	}
+	for _, row := range [][2]string{{"Player", l.Player}, {"Stream", l.Stream}, {"DASH", l.Manifest}, {"Poster", l.Poster}} {
+		if row[1] != "" {
+			lines += fmt.Sprintf("\n%-7s %s", row[0], row[1])
+		}
+	}
+	return lines
 }
 
 // album returns the ID of the album with that name. If there is none, ref is assumed to be an ID.
@@ -214,6 +233,12 @@ func termsOf(l api.Share) string {
 	}
 	if l.Downloads > 0 {
 		text += fmt.Sprintf(", and allows %d downloads", l.Downloads)
+	}
+	if l.Embed {
+		text += ". Other sites can embed it"
+	}
+	if l.CDN != nil && *l.CDN {
+		text += ". A CDN can cache it"
 	}
 	return text + "."
 }

@@ -21,7 +21,7 @@ type WebhooksCmd struct {
 // Help is shown by --help.
 func (WebhooksCmd) Help() string {
 	return `A webhook gets a signed request for each event: job.completed, job.failed, media.added,
-and for administrators node.down and node.up.
+previews.ready, and for administrators node.down and node.up.
 
     malla webhooks add https://example.com/malla job.completed job.failed
     malla webhooks test 4KZ7QJ

@@ -30,19 +30,29 @@ const (
 // PosterPath returns the URL path of m's poster, or "" if it has none. The image belongs to
 // pictured, which is m or a sidecar file.
 func PosterPath(m, pictured *state.Media) string {
-	if !pictured.Looks.Has(state.Poster) {
+	if !pictured.Looks.Has(state.Poster) && !pictured.IsLadder() {
 		return ""
 	}
-	return "/media/" + string(m.ID) + "/poster?v=" + pictured.Looks.Pack.Ref.Short()
+	return "/media/" + string(m.ID) + "/poster?v=" + PreviewVersion(pictured)
+}
+
+// PreviewVersion returns a text that changes with the previews of an item.
+func PreviewVersion(m *state.Media) string {
+	if m.IsLadder() {
+		return m.Content.Blob.Ref.Short()
+	}
+	return m.Looks.Pack.Ref.Short()
 }
 
 // PreviewPath returns the URL path of an item's thumbs.vtt or waveform.json, or "" if it has none. The
 // path changes with the content, so browsers can cache it.
 func PreviewPath(m *state.Media, part string) string {
-	if !m.Looks.Has(part) && (part != "waveform.json" || !m.Looks.Has(state.WaveformLater)) {
+	later := part == "waveform.json" && m.Looks.Has(state.WaveformLater)
+	inLadder := part == "thumbs.vtt" && m.IsLadder()
+	if !m.Looks.Has(part) && !later && !inLadder {
 		return ""
 	}
-	return "/media/" + string(m.ID) + "/" + part + "?v=" + m.Looks.Pack.Ref.Short()
+	return "/media/" + string(m.ID) + "/" + part + "?v=" + PreviewVersion(m)
 }
 
 // Unauthorized returns a 401 problem for a client that is not signed in.

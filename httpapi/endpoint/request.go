@@ -172,6 +172,8 @@ type SendOptions struct {
 
 	Temporary bool // it is a [state.TempFile]
 
+	Public time.Duration // how long shared caches may keep the segments of a ladder; 0: they may not
+
 	Only *StreamChoice // for a master playlist; nil offers everything, with the defaults in the request's query
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/url"
 	"strings"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/auth"
@@ -171,9 +172,22 @@ func (c Call) hls() error {
 			return err
 		}
 	}
-	if err := c.SendStream(m, part, query, endpoint.SendOptions{Embed: true, Allowed: c.StillAllows(link.ID, m.ID)}); err != nil {
+	how := endpoint.SendOptions{Embed: true, Allowed: c.StillAllows(link.ID, m.ID), Public: c.cacheTime(&link)}
+	if err := c.SendStream(m, part, query, how); err != nil {
 		return err
 	}
 	afterwards()
 	return nil
+}
+
+// cacheTime returns how long a CDN may keep the segments of a link: a year, but not beyond its expiry.
+func (c Call) cacheTime(link *state.Share) time.Duration {
+	const year = 365 * 24 * time.Hour
+	switch {
+	case !link.CDN:
+		return 0
+	case link.ExpiresAt.IsZero():
+		return year
+	}
+	return min(year, link.ExpiresAt.Sub(c.Env.Now()))
 }

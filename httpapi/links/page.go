@@ -20,6 +20,7 @@ import (
 	"malla/httpapi/endpoint"
 	"malla/node/library"
 	"malla/node/library/catalog"
+	"malla/node/media"
 	"malla/web"
 )
 
@@ -74,6 +75,9 @@ func (c Call) itemOf(token string, m *state.Media) Item {
 		Album:     song.Album,
 		URL:       below + "/media/" + string(m.ID),
 		Audiobook: catalog.IsBook(c.View(), m),
+	}
+	if m.IsLadder() { // visitors see a film, which can only be streamed
+		item.Kind, item.UseHLS = "video", true
 	}
 	item.Poster = endpoint.PosterPath(m, library.ArtworkOf(c.View(), m))
 	if item.Poster != "" {
@@ -146,7 +150,7 @@ func (c Call) previewOf(token string, link *state.Share, o *Page) web.Link {
 	if o.Inbox {
 		page.Text = "Send files to " + o.By
 	}
-	page.Embed = base + "/oembed?" + url.Values{"format": {"json"}, "url": {page.Address}}.Encode()
+	page.Embed = c.oEmbedURL(page.Address)
 	if with := firstWithPoster(o.Items); with != nil && link.Password == "" {
 		page.Picture = base + posterURL(with.Poster, "640")
 	}
@@ -157,10 +161,15 @@ func (c Call) previewOf(token string, link *state.Share, o *Page) web.Link {
 	if only.Artist != "" {
 		page.Text = library.Isolated(only.Artist) + " · " + page.Text
 	}
-	if !o.Counted && link.Password == "" {
+	if !o.Counted && link.Password == "" && only.Type != media.LadderType {
 		page.Kind, page.Type, page.Bytes = only.Kind, only.Type, base+only.URL
 	}
 	return page
+}
+
+// oEmbedURL returns the address that describes the page of a link.
+func (c Call) oEmbedURL(page string) string {
+	return c.BaseURL() + "/oembed?" + url.Values{"format": {"json"}, "url": {page}}.Encode()
 }
 
 // noLinkPage serves the "link not found" page for [state.ErrNoLink], and returns other errors
@@ -174,13 +183,15 @@ func (c Call) noLinkPage(err error) error {
 
 // errorPage serves an error page to browsers that reveals nothing about the node. The page
 // reloads itself if the error is temporary.
-func errorPage(c endpoint.Request, p *api.Problem) bool {
+func errorPage(c endpoint.Request, p *api.Problem) bool { return writeErrorPage(c, p, web.Link{}) }
+
+func writeErrorPage(c endpoint.Request, p *api.Problem, page web.Link) bool {
 	if !strings.Contains(c.R().Header.Get("Accept"), "text/html") {
 		return false
 	}
-	page := web.Link{Title: "This link cannot be opened", Text: "Ask the person who sent it to you.", Data: `{"refused":"never"}`}
+	page.Title, page.Text, page.Data = "This link cannot be opened", "Ask the person who sent it to you.", `{"refused":"never"}`
 	if again := c.W().Header().Get("Retry-After"); again != "" {
-		page = web.Link{Title: "This link cannot be opened at the moment", Text: "This page will retry automatically.", Data: `{"refused":"later"}`}
+		page.Title, page.Text, page.Data = "This link cannot be opened at the moment", "This page will retry automatically.", `{"refused":"later"}`
 		c.W().Header().Set("Refresh", again)
 	}
 	return page.Write(c.W(), p.Status) == nil
@@ -203,10 +214,14 @@ func (c Call) oEmbed() error {
 		return api.StatusProblem(http.StatusNotImplemented, "only the JSON format is supported")
 	}
 	asked, err := url.Parse(c.Query("url"))
-	if err != nil || !strings.HasSuffix(path.Dir(asked.Path), strings.TrimSuffix(endpoint.LinkPath, "/")) {
+	page := ""
+	if err == nil {
+		page = strings.TrimSuffix(asked.Path, PlayerPath)
+	}
+	if !strings.HasSuffix(path.Dir(page), strings.TrimSuffix(endpoint.LinkPath, "/")) {
 		return state.InvalidField("url", "must be the address of a public link")
 	}
-	token := path.Base(asked.Path)
+	token := path.Base(page)
 	link, err := c.FindLink(token)
 	if err != nil {
 		return err
@@ -221,6 +236,9 @@ func (c Call) oEmbed() error {
 	e := api.Embedded{Version: "1.0", Type: "link", Title: cmp.Or(o.Title, "malla"), Author: o.By, Provider: "malla", Home: c.BaseURL()}
 	if with := firstWithPoster(o.Items); with != nil {
 		c.addThumbnail(&e, with)
+	}
+	if link.Embed {
+		c.addPlayer(&e, token, &o.Items[0])
 	}
 	return c.SendJSON(e)
 }

@@ -61,6 +61,18 @@ func (s *Server) Routes() endpoint.Group {
 		},
 		{
 			Method: "GET",
+			Path:   "/w/:token" + PlayerPath,
+			Handle: s.handle(Call.player),
+			Refuse: playerErrorPage,
+			Doc: doc{
+				ID:    "getLinkPlayer",
+				Text:  "Get the small player of a link",
+				More:  "Other sites may show it in a frame. The link must have `embed`.",
+				Gives: openapi.Body{Kind: "text/html", Value: ""},
+			},
+		},
+		{
+			Method: "GET",
 			Path:   "/w/:token/media/:ref",
 			Handle: s.handle(Call.serveItem),
 			Doc: doc{
@@ -119,6 +131,7 @@ func (s *Server) Routes() endpoint.Group {
 			Doc: doc{
 				ID:     "streamLinked",
 				Text:   "Stream a shared file as HLS",
+				More:   "Start with `master.m3u8`. A ladder has all its files here, also `manifest.mpd`.",
 				With:   append(endpoint.StreamParams, endpoint.RangeParam),
 				Gives:  endpoint.StreamBodies,
 				Ranges: true,
@@ -165,8 +178,9 @@ func (s *Server) Routes() endpoint.Group {
 			Doc: doc{
 				ID:   "getEmbed",
 				Text: "Get embed data for a link ([oEmbed](https://oembed.com))",
+				More: "If the link has `embed`, `html` is a frame with its small player.",
 				With: with{
-					openapi.Required(openapi.Query("url", "Address of the link's page", "")),
+					openapi.Required(openapi.Query("url", "Address of the link's page or player", "")),
 					openapi.Query("format", "`json`", []string{"json"}),
 					openapi.Query("maxwidth", "Maximum width", 0),
 					openapi.Query("maxheight", "Maximum height", 0),

@@ -54,6 +54,9 @@ func (c call) SendStream(item state.Media, part string, query url.Values, how en
 	if m.how.Embed {
 		endpoint.AllowAllOrigins(c.W().Header())
 	}
+	if m.IsLadder() {
+		return c.sendLadder(&m, part)
+	}
 	if c.Streams == nil {
 		return errNoStreams
 	}

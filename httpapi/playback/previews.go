@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -101,6 +102,8 @@ func (c call) resolvePoster(m *state.Media, part, kind string) (state.Media, str
 	return *file, part, kind
 }
 
+var errNoPreview = state.Errorf(state.NotFound, "the file has no such image or waveform")
+
 func (c call) servePreview(m state.Media, part, kind string) error {
 	if strings.HasPrefix(part, "poster") {
 		m, part, kind = c.resolvePoster(&m, part, kind)
@@ -108,14 +111,17 @@ func (c call) servePreview(m state.Media, part, kind string) error {
 	if part == items.WaveformPart && m.Looks.Has(state.WaveformLater) {
 		m.Looks = c.awaitWaveform(m)
 	}
-	if !m.Looks.Has(part) {
+	if !m.Looks.Has(part) && !m.IsLadder() {
 		if m.Looks.Wanted() || part == items.WaveformPart && m.Looks.Has(state.WaveformLater) {
 			c.Wanted(m.ID)
 			return state.Errorf(state.NotFound, "this preview is not ready yet: try again in a moment")
 		}
-		return state.Errorf(state.NotFound, "the file has no such image or waveform")
+		return errNoPreview
 	}
 	data, err := c.ReadPreview(&m, part)
+	if errors.Is(err, errNoLadderFile) {
+		return errNoPreview
+	}
 	if err != nil {
 		return fmt.Errorf("read previews of %s: %w", m.ID, err)
 	}
@@ -130,9 +136,9 @@ func (c call) servePreview(m state.Media, part, kind string) error {
 	h := c.W().Header()
 	h.Set("Content-Type", kind)
 	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")
-	h.Set("ETag", `"`+m.Looks.Pack.Ref.Short()+"-"+part+`"`)
+	h.Set("ETag", `"`+endpoint.PreviewVersion(&m)+"-"+part+`"`)
 	h.Set("Cache-Control", "private, no-cache")
-	if c.Query("v") == m.Looks.Pack.Ref.Short() {
+	if c.Query("v") == endpoint.PreviewVersion(&m) {
 		h.Set("Cache-Control", "private, max-age=31536000, immutable")
 	}
 	if c.Caller().Linked {
@@ -180,6 +186,9 @@ const maxPreviewSize = 8 << 20
 
 // ReadPreview implements [endpoint.Downloads].
 func (c call) ReadPreview(m *state.Media, part string) ([]byte, error) {
+	if m.IsLadder() {
+		return c.readLadderPreview(m, part)
+	}
 	return c.Preview(c.R().Context(), m, part)
 }
 

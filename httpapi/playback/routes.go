@@ -6,6 +6,8 @@ import (
 	"context"
 	"os"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -51,11 +53,15 @@ type Streams interface {
 // A Server sends files on one node.
 type Server struct {
 	Config
-	guests *guests
+	guests  *guests
+	ladders *lru.Cache[blobs.Ref, ladderDirectory]
 }
 
 // New returns a server.
-func New(cfg Config) *Server { return &Server{cfg, newGuests()} }
+func New(cfg Config) *Server {
+	ladders, _ := lru.New[blobs.Ref, ladderDirectory](keptLadders) // fails only for a size below 1
+	return &Server{cfg, newGuests(), ladders}
+}
 
 // A call is one request that reads files.
 type call struct {
@@ -154,7 +160,7 @@ func (s *Server) Routes() endpoint.Group {
 			Doc: doc{
 				ID:     "streamMedia",
 				Text:   "Stream a file as HLS",
-				More:   "For players that cannot play the file itself. Start with `master.m3u8`.",
+				More:   "For players that cannot play the file itself. Start with `master.m3u8`. A ladder has all its files here, also `manifest.mpd`.",
 				With:   append(endpoint.StreamParams, endpoint.RangeParam),
 				Gives:  endpoint.StreamBodies,
 				Ranges: true,

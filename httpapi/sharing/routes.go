@@ -163,7 +163,7 @@ func (s *Server) Routes() []endpoint.Group {
 				ID:   "addShare",
 				Text: "Create a link of any kind",
 				More: "Send `media` (names, paths or ids), `album` or `playlist` (an id), or `inbox`: `true` to receive files. " +
-					"Only this response has `page`, `url`, and `feed`, which is the address for podcast apps. " +
+					"Only this response has `page`, `url`, `feed` for podcast apps, and `player`, `stream`, `manifest` and `poster` for web sites. " +
 					"A token needs `read` too, or `upload` for an `inbox`.",
 				Takes: api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Title: new("For Carl"), Downloads: new(3)}},
 				Gives: api.Share{},

@@ -8,8 +8,10 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/links"
 	"malla/httpapi/podcast"
 	"malla/node/library"
+	"malla/node/media"
 )
 
 // share creates a public link to the caller's item, valid for ?minutes= (default 60). For
@@ -42,6 +44,8 @@ func (c call) share() error {
 		ID:        string(id),
 		ExpiresAt: api.WireTime(now.Add(ttl)),
 		Page:      base + endpoint.LinkPath + token,
+
+		LinkAddresses: addressesOf(base+endpoint.LinkPath+token, &m),
 	})
 }
 
@@ -54,6 +58,23 @@ func (c call) checkLinkScope(kind state.Scope) error {
 		return state.Errorf(state.Denied, "this link lets others download, so the token needs the scope read too: create one with both")
 	}
 	return nil
+}
+
+// addressesOf returns the addresses below the page of a link. only is its item, or nil if it can have several.
+func addressesOf(page string, only *state.Media) api.LinkAddresses {
+	all := api.LinkAddresses{Player: page + links.PlayerPath}
+	if only == nil {
+		return all
+	}
+	file := page + "/media/" + string(only.ID)
+	all.Poster = file + "/poster?size=1280"
+	if only.Within == nil { // a track of a cue sheet has no stream
+		all.Stream = file + "/hls/" + endpoint.MasterPart
+	}
+	if only.IsLadder() {
+		all.Manifest = file + "/hls/" + media.LadderManifest
+	}
+	return all
 }
 
 // makeShare creates a public link of any kind.
@@ -82,6 +103,7 @@ func (c call) makeShare() error {
 	told.Page = base + endpoint.LinkPath + token
 	if s.Scope != state.Inbox {
 		told.URL, told.Feed = base+"/s/"+token, told.Page+"/"+podcast.Name
+		told.LinkAddresses = addressesOf(told.Page, c.View().Item(s.Media))
 	}
 	return c.SendJSON(told)
 }
@@ -92,6 +114,8 @@ func (c call) applyShareTerms(s *state.Share, ask api.ShareTerms) error {
 	set(&s.Downloads, ask.Downloads)
 	set(&s.Room, ask.Room)
 	set(&s.AnyVersion, ask.AnyVersion)
+	set(&s.Embed, ask.Embed)
+	set(&s.CDN, ask.CDN)
 	if err := setTime("starts_at", &s.StartsAt, ask.StartsAt, ""); err != nil {
 		return err
 	}
@@ -200,6 +224,7 @@ func (c call) shareOf(s *state.Share) api.Share {
 		UsedAt:       api.WireTime(s.UsedAt),
 		Room:         s.Room,
 		Got:          s.Got,
+		Embed:        s.Embed,
 		LeftOutFiles: library.LeftOutPaths(c.View(), s.AsGrant()),
 	}
 	told.LeftOut = len(told.LeftOutFiles)
@@ -209,6 +234,9 @@ func (c call) shareOf(s *state.Share) api.Share {
 		}
 		if s.Scope == "" && m.Content.Kind == "video" {
 			told.AnyVersion = new(s.AnyVersion)
+		}
+		if s.Scope == "" && (m.IsLadder() || s.CDN) {
+			told.CDN = new(s.CDN)
 		}
 	}
 	if x, ok := c.View().Trashed(s.Media); ok && s.AnyVersion {

@@ -116,7 +116,7 @@ func (c call) add() error {
 }
 
 func eventsOf(names []string, isAdmin bool) (events []state.EventType, err error) {
-	const choices = "job.completed, job.failed, media.added, node.down and node.up"
+	const choices = "job.completed, job.failed, media.added, previews.ready, node.down and node.up"
 	for _, name := range names {
 		switch e := state.EventType(name); {
 		case !slices.Contains(state.EventTypes, e):

@@ -196,6 +196,9 @@ func (m *Generator) process(ctx context.Context, item state.Media, u ffmpeg.Urge
 		if item.Content.Kind == state.Sidecar && made.Has(state.Poster) {
 			set.Stands = library.ItemsUsingImage(m.cfg.State.View(), &item)
 		}
+		if m.cfg.State.View().Level() >= state.PreserveLevel {
+			set.At = time.Now().UTC()
+		}
 		_, err = m.cfg.Proposer.Propose(ctx, set)
 	}
 	if id != "" {

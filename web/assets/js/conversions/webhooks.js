@@ -23,7 +23,7 @@ import { user } from '../state.js';
  *   response_status?: number, error?: string}} Delivery
  */
 
-const events = ['job.completed', 'job.failed', 'media.added'];
+const events = ['job.completed', 'job.failed', 'media.added', 'previews.ready'];
 const adminEvents = ['node.down', 'node.up'];
 /** @type {Record<string, string>} */
 const badgeClasses = { delivered: 'good', failed: 'bad', withheld: 'warn' };
