@@ -54,7 +54,7 @@ func aLinkRequest(r *apitest.Rig, rt endpoint.Route, q *apitest.Request) bool {
 	r.Upgrade()
 	id := r.AddSong("ana", "linked.mp3", map[string]string{"title": "One"})
 	r.AddPreviews(id)
-	token := r.Link("ana", "linked.mp3")
+	_, token := r.AddShare("ana", api.NewShare{Media: []string{id}, ShareTerms: api.ShareTerms{Embed: new(true)}})
 	q.Path = strings.NewReplacer(":token", token, "episodes/:name", "episodes/"+id+".mp3", "covers/:name",
 		"covers/"+id+".jpg", ":ref", id, ":n", "0", "*part", endpoint.MasterPart).Replace(rt.Path)
 	q.Body = api.ShownPassword{Password: apitest.Password}

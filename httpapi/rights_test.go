@@ -102,7 +102,7 @@ func TestRights(t *testing.T) {
 		"PATCH /shares/:id": owned, "DELETE /shares/:id": owned, "GET /s/:token": all,
 		"GET /w/:token": all, "GET /w/:token/media/:ref": all, "GET /w/:token/media/:ref/poster": all, "GET /w/:token/media/:ref/thumbs.vtt": all,
 		"GET /w/:token/media/:ref/thumbs/:n": all, "GET /w/:token/media/:ref/waveform.json": all, "GET /w/:token/media/:ref/hls/*part": all, "GET /oembed": all,
-		"GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all,
+		"GET /w/:token/player": all, "GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all,
 		"GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
 		"PATCH /nodes/:id": {signIn, denied, denied, ok},
 		"GET /events":      {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok},

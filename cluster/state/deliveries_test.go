@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -55,5 +56,40 @@ func TestWebhooksEndWithAllTokens(t *testing.T) {
 		if _, stays := all.view().Webhook("w"); stays == endTokens || (all.view().Backlog("w") == 0) != endTokens {
 			t.Errorf("tokens end: %t; the webhook stays: %t", endTokens, stays)
 		}
+	}
+}
+
+func TestDeliveriesSayOnceThatPreviewsAreReady(t *testing.T) {
+	st := hooked(t)
+	ready := func() (all []Event) {
+		for d := range st.s.View().Deliveries("w") {
+			if d.Event.Type == PreviewsReadyEvent {
+				all = append(all, d.Event)
+			}
+		}
+		return all
+	}
+	st.ok(AddWebhook{Webhook{ID: "older", Owner: "u1", Events: []EventType{JobCompletedEvent}, Secret: []byte("s")}})
+	first := song("m1", "a.mp3", "a")
+	st.ok(first)
+	set := SetLooks{ID: "m1", Blob: first.Content.Blob.Ref, Looks: Previews{Failed: 1}, At: now.Add(time.Minute)}
+	st.ok(set)
+	if got := ready(); got != nil {
+		t.Errorf("got %+v before there are previews, want nothing", got)
+	}
+
+	set.Looks = Previews{Pack: song("", "", "pack").Content.Blob, Parts: []string{Poster}}
+	st.ok(set)
+	st.ok(set)
+	st.ok(song("m2", "copy.mp3", "a"))
+	ladder := song("m3", "film.hls.zip", "ladder")
+	ladder.Content.Kind = "ladder"
+	st.ok(ladder)
+	want := []Event{
+		{Type: PreviewsReadyEvent, At: ladder.At, Media: "m3"}, {Type: PreviewsReadyEvent, At: first.At, Media: "m2"},
+		{Type: PreviewsReadyEvent, At: set.At, Media: "m1"},
+	}
+	if got := ready(); !slices.Equal(got, want) || st.s.View().Backlog("older") != 0 {
+		t.Errorf("got %+v, and %d for another webhook, want %+v and 0", got, st.s.View().Backlog("older"), want)
 	}
 }

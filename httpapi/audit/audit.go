@@ -215,6 +215,14 @@ func guarded(terms state.Terms) string {
 	if terms.Password != "" {
 		return "with a password"
 	}
+	switch {
+	case terms.Embed && terms.CDN:
+		return "for embedding and a CDN"
+	case terms.Embed:
+		return "for embedding"
+	case terms.CDN:
+		return "for a CDN"
+	}
 	return ""
 }
 

@@ -1,5 +1,5 @@
 // @ts-check
-// The page of a public link, for visitors without an account. It uses the same players as the library.
+// The page of a public link, for visitors without an account, and its small player. They use the same players as the library.
 //
 // For tests and scripts: #link [data-item=ID] with [data-action=play|download]; #link-play #link-all; #link-password #link-open of one
 // with a password; of a link that opens nothing #link-gone; what takes files is in inbox.js.
@@ -14,6 +14,7 @@ import { byId } from './ui/dom.js';
 import { bytes, clock, dateTime } from './format.js';
 import { startFrame, toast } from './ui/frame.js';
 import { t, tn } from './i18n.js';
+import { Embedded } from './sharing/embedded.js';
 import { Inbox } from './sharing/inbox.js';
 import { icon } from './ui/components.js';
 import { failed } from './player/playback.js';
@@ -39,6 +40,7 @@ import { film } from './player/videoplayer.js';
  */
 
 const place = byId('link');
+const isFramed = document.documentElement.classList.contains('framed');
 const opening = /** @type {Opening | null} */ (JSON.parse(place.dataset.link || 'null'));
 
 /** @param {Item} item */
@@ -139,6 +141,7 @@ function Locked() {
 /** @param {Opening} props */
 function Page(props) {
   if (props.refused) return h(Gone, { why: props.refused });
+  if (isFramed) return h(Embedded, props);
   if (props.locked) return h(Locked, null);
   if (props.inbox) return h(Inbox, { title: props.title, by: props.by, until: props.expires_at, room: props.room ?? 0 });
   return h(props.all ? Several : One, props);
@@ -154,7 +157,7 @@ place.replaceChildren();
 render(opening ? h(Page, opening) : h(Gone, { why: 'gone' }), place);
 if (opening?.items?.length) {
   setRepeat('off');
-  if (!opening.counted) restore({ entries: opening.items.map((item, order) => ({ key: String(order + 1), item, order })), key: '1' });
-  render(h(() => entries.value.length > 0 && h(Bar, null, h(Choices, null)), null), byId('playing'));
+  if (!opening.counted && !isFramed) restore({ entries: opening.items.map((item, order) => ({ key: String(order + 1), item, order })), key: '1' });
+  render(h(() => entries.value.length > 0 && (!isFramed || current.value) && h(Bar, null, h(Choices, null)), null), byId('playing'));
   effect(() => { document.title = [film.value?.title ?? opening.title, 'malla'].join(' · '); });
 }

@@ -76,7 +76,7 @@ export function selectionOffers() {
   const table = [
     ['collect', 'plus', () => collect(chosen)],
     ['play', 'play', () => { playCollection(chosen); clear(); }],
-    some && ['share', 'share', () => makeLink(namesOf(mine), { media: mine.map(({ id }) => id) }, mine.length === 1 && mine[0].kind === 'video')],
+    some && ['share', 'share', () => makeLink(namesOf(mine), { media: mine.map(({ id }) => id) }, mine.length === 1 ? mine[0].kind : '')],
     some && ['open', 'people', () => openToOthers(namesOf(mine), mine.map(({ id, kind }) => ({ kind: 'media', id, video: kind === 'video' })))],
     ['download', 'download', () => { save(chosen); clear(); }],
     some && ['edit', 'edit', () => edit(mine)],

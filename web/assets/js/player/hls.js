@@ -3,7 +3,7 @@
 
 import { clip } from './segments.js';
 import { t } from '../i18n.js';
-import { nameOf } from './masterplaylist.js';
+import { isLadder, nameOf } from './masterplaylist.js';
 
 /** @typedef {import('../media.js').Item} Item */
 /** @typedef {import('../../vendor/hls.js/hls.js').LoaderContext} Context */
@@ -101,12 +101,14 @@ export async function openStream(media, item, { at, choice, master, shows, faile
   const { Events, ErrorTypes } = Hls;
   let refusal = /** @type {{status?: number, message: string} | null} */ (null);
   let wanted = choice;
+  const isEncoded = !isLadder(master); // while it plays
   const line = /** @type {{connection?: {downlink?: number}}} */ (navigator).connection?.downlink || usualLine;
   const hls = new Hls({
     loader: loaderOf(item, choice.burn, master, (error) => { refusal = error; }),
     manifestLoadPolicy: { default: once }, playlistLoadPolicy: { default: once }, fragLoadPolicy: { default: once },
     startPosition: at || -1,
     abrEwmaDefaultEstimate: line * 1e6,
+    capLevelToPlayerSize: !isEncoded,
     testBandwidth: false, // the test would encode a segment that is never shown
     maxBufferLength: ahead, maxMaxBufferLength: item.kind === 'video' ? first : ahead, backBufferLength: 60,
     enableWorker: false, // segments need no transmuxing
@@ -121,13 +123,13 @@ export async function openStream(media, item, { at, choice, master, shows, faile
   hls.on(Events.MANIFEST_PARSED, (_, { firstLevel }) => {
     best = levelOf('copy'); // the original is the best quality, and needs no encoding
     if (best < 0) best = hls.levels.length - 1;
-    hls.autoLevelCapping = firstLevel;
+    if (isEncoded) hls.autoLevelCapping = firstLevel;
     hls.startLevel = levelOf(wanted.quality);
     if (hls.startLevel >= 0) hls.loadLevel = hls.startLevel;
-    else hls.startLevel = firstLevel;
+    else if (isEncoded) hls.startLevel = firstLevel;
   });
   hls.on(Events.FRAG_LOADED, (_, { frag }) => {
-    if (frag.type !== 'main' || frag.sn === 'initSegment') return;
+    if (!isEncoded || frag.type !== 'main' || frag.sn === 'initSegment') return;
     const { asked } = /** @type {{asked: number}} */ (/** @type {unknown} */ (frag.stats));
     const pace = (performance.now() - asked) / 1000 / frag.duration;
     if (pace > late) best = Math.max(0, Math.min(best, frag.level - 1));

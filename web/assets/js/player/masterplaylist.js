@@ -26,10 +26,15 @@ const attributesOf = (line) =>
   Object.fromEntries([...line.matchAll(/([A-Z0-9-]+)=(?:"([^"]*)"|([^,]*))/g)].map(([, name, quoted, plain]) => [name, quoted ?? plain]));
 
 /**
- * The name of a playlist, from its URL: v720, copy, a1, s3. The suffix for burned-in subtitles is removed.
+ * The name of a playlist, from its URL: v720, copy, a1, s3. The suffix for burned-in subtitles is removed. In a ladder it is the
+ * name of the folder, such as audio-1, and 720p becomes v720.
  * @param {string} address
  */
-export const nameOf = (address) => /([^/?]+)\.m3u8/.exec(address)?.[1].replace(/^(copy|v\d+)s\d+$/, '$1') ?? '';
+export const nameOf = (address) =>
+  /([^/?]+)(?:\/index)?\.m3u8/.exec(address)?.[1].replace(/^(copy|v\d+)s\d+$/, '$1').replace(/^(\d+)p$/, 'v$1') ?? '';
+
+/** Whether a master playlist is that of a ladder, whose segments need no encoding. @param {string} master */
+export const isLadder = (master) => /^\d+p\/index\.m3u8/m.test(master);
 
 /** The canonical language tag, such as "es" for "spa"; '' if the text is not a valid tag. @param {string} text */
 function languageOf(text) {
@@ -45,8 +50,11 @@ function languageOf(text) {
  * @param {Record<string, string>} track
  */
 function titleOf({ NAME = '', LANGUAGE = '', URI = '' }) {
-  const number = /^[as](\d+)$/.exec(nameOf(URI))?.[1];
-  return !number || NAME === `${LANGUAGE || 'Track'} ${number}` ? '' : NAME;
+  const number = /^(?:a|s|audio-|subtitles-)(\d+)$/.exec(nameOf(URI))?.[1];
+  const language = languageOf(LANGUAGE);
+  const ownName = language && new Intl.DisplayNames([language], { type: 'language' }).of(language)?.toLowerCase(); // a ladder says Español
+  const untitled = [`${LANGUAGE || 'Track'} ${number}`.toLowerCase(), ownName, `${ownName} ${number}`];
+  return !number || untitled.includes(NAME.toLowerCase()) ? '' : NAME;
 }
 
 /** The maximum height of a quality; Infinity for the original. @param {string} name */

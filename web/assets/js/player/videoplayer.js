@@ -38,7 +38,7 @@ export const film = computed(() => (current.value?.kind === 'video' ? current.va
 export const rests = signal(false);
 /** Whether the video plays in a corner. */
 export const isSmall = signal(false);
-const fillsWindow = Boolean(stage.closest('#app-view')); // on a public link's page, the video is inline above its title
+const fillsWindow = Boolean(stage.closest('#app-view, .framed')); // on a public link's page, the video is inline above its title
 /** Whether a video is shown at full size. */
 export const isShown = computed(() => Boolean(film.value) && !rests.value && !isSmall.value);
 const isWatched = computed(() => fillsWindow && isShown.value);

@@ -2,7 +2,7 @@
 // The dialogs for creating, showing and editing a public link.
 //
 // For tests and scripts: #sheet-title #sheet-expires_at #sheet-starts_at #sheet-downloads #sheet-password #sheet-room #sheet-submit; then
-// #link-made #link-copy, and #feed-made #feed-copy.
+// #link-made #link-copy, #feed-made #feed-copy, and #frame-made #frame-copy. The checkboxes are [name=embed] and [name=cdn].
 
 import { useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -31,6 +31,8 @@ import { Field, openSheet } from '../ui/dialog.js';
  * @property {number} [room]
  * @property {number} [got]
  * @property {boolean} [any_version] set only if it is for one video
+ * @property {boolean} [embed]
+ * @property {boolean} [cdn] set only if it is for one ladder
  */
 /** @typedef {{media: string[]} | {album: string} | {playlist: string} | {inbox: true}} What */
 
@@ -46,8 +48,12 @@ const local = (at) => new Date(at.getTime() - at.getTimezoneOffset() * 60_000).t
 /** @param {FormDataEntryValue | null} typed @param {string} none */
 const moment = (typed, none) => (typed ? new Date(String(typed)).toISOString() : none);
 
-/** Converts the form's values to the API's fields. @param {FormData} typed @param {boolean} inbox @param {boolean} video */
-const termsOf = (typed, inbox, video) => ({
+/** @typedef {{inbox: boolean, video: boolean, ladder: boolean}} Target which options a link has */
+
+/** Converts the form's values to the API's fields. @param {FormData} typed @param {Target} target @param {Link} [link] */
+const termsOf = (typed, { inbox, video, ladder }, link) => ({
+  ...((typed.has('embed') || link?.embed) && { embed: typed.has('embed') }), // older nodes do not know it
+  ...(ladder && { cdn: typed.has('cdn') }),
   ...(video && { any_version: typed.has('any_version') }),
   title: String(typed.get('title')).trim(),
   expires_at: moment(typed.get('expires_at'), 'never'),
@@ -60,8 +66,12 @@ const termsOf = (typed, inbox, video) => ({
 export const AnyVersion = ({ on }) =>
   h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'any_version', defaultChecked: on }), h('span', null, t('links.anyVersion')));
 
-/** @param {{link?: Link, inbox: boolean, video: boolean}} props */
-const Terms = ({ link, inbox, video }) => [
+/** An option for web sites. @param {{name: 'embed' | 'cdn', link?: Link}} props */
+const ForSites = ({ name, link }) => h('label', { class: 'choice' }, h('input', { type: 'checkbox', name, defaultChecked: link?.[name] }),
+  h('span', null, t(`links.${name}`), h('br', null), h('span', { class: 'muted small' }, t(`links.${name}.hint`))));
+
+/** @param {{link?: Link} & Target} props */
+const Terms = ({ link, inbox, video, ladder }) => [
   h(Field, { key: 'title', name: 'title', label: t('links.title'), value: link?.title, hint: t('links.title.hint') }),
   h(Field, {
     key: 'end', name: 'expires_at', type: 'datetime-local', label: t('links.until'),
@@ -86,49 +96,57 @@ const Terms = ({ link, inbox, video }) => [
   }),
   link?.protected && h('label', { key: 'open', class: 'choice' }, h('input', { type: 'checkbox', name: 'open' }), h('span', null, t('links.password.none'))),
   video && h(AnyVersion, { key: 'versions', on: link?.any_version }),
+  !inbox && h(ForSites, { key: 'embed', name: 'embed', link }),
+  ladder && h(ForSites, { key: 'cdn', name: 'cdn', link }),
 ];
 
 /**
  * Asks for the settings of a new link, then creates and shows it.
  * @param {string} name display name of what is shared
  * @param {What} what
- * @param {boolean} [video] it is one video
+ * @param {string} [kind] of the item, if it is only one
  */
-export function makeLink(name, what, video = false) {
+export function makeLink(name, what, kind = '') {
   const inbox = 'inbox' in what;
+  const target = { inbox, video: kind === 'video', ladder: kind === 'ladder' };
   openSheet({
     title: t(inbox ? 'links.inbox' : 'share.title'),
     name,
     confirm: t('share.create'),
     async run(typed) {
-      const made = await api.makeShare({ ...what, ...termsOf(typed, inbox, video) });
+      const made = await api.makeShare({ ...what, ...termsOf(typed, target) });
       linksChanged.emit();
-      // After this dialog has closed.
-      setTimeout(() => showLink(name, new URL(made.page, api.apiOrigin).href, made.feed && new URL(made.feed, api.apiOrigin).href));
+      const whole = (/** @type {string | undefined} */ address) => address && new URL(address, api.apiOrigin).href;
+      const frame = made.embed ? frameOf(whole(made.player) ?? '', made.title || made.media) : '';
+      const children = h(Made, { address: whole(made.page) ?? '', feed: whole(made.feed), frame });
+      setTimeout(() => openSheet({ title: t('links.made'), name, children })); // after this dialog has closed
     },
-    children: h(Terms, { inbox, video }),
+    children: h(Terms, target),
   });
 }
 
 /** @param {Link} link */
 export function changeLink(link) {
-  const inbox = link.scope === 'inbox';
-  const video = 'any_version' in link;
+  const target = { inbox: link.scope === 'inbox', video: 'any_version' in link, ladder: 'cdn' in link };
   openSheet({
     title: t('links.change'),
     name: link.media,
     confirm: t('links.save'),
     async run(typed) {
-      await api.changeShare(link.id, termsOf(typed, inbox, video));
+      await api.changeShare(link.id, termsOf(typed, target, link));
       linksChanged.emit();
       toast(t('links.changed'), 'good');
     },
-    children: h(Terms, { link, inbox, video }),
+    children: h(Terms, { link, ...target }),
   });
 }
 
-/** @param {string} name @param {string} address @param {string} [feed] */
-const showLink = (name, address, feed) => openSheet({ title: t('links.made'), name, children: h(Made, { address, feed }) });
+/** The HTML that shows the small player on another site. @param {string} player @param {string} title */
+function frameOf(player, title) {
+  const quoted = (/** @type {string} */ text) => `"${text.replace(/[&"<>]/g, (sign) => `&#${sign.charCodeAt(0)};`)}"`;
+  return `<iframe src=${quoted(player)} title=${quoted(title)} allow="fullscreen; picture-in-picture" `
+    + 'style="width: 100%; aspect-ratio: 16 / 9; border: 0"></iframe>';
+}
 
 /**
  * A URL with a copy button.
@@ -151,10 +169,12 @@ function Address({ id, label, copy: text, address, main = false }) {
     h('button', { class: `button ${main ? 'primary' : ''}`, id: `${id}-copy`, type: 'button', onClick: copy }, copied.value ? t(copied.value) : text));
 }
 
-/** The new link's URL, which is shown only once, and its podcast feed URL. @param {{address: string, feed?: string}} props */
-export const Made = ({ address, feed }) => [
+/** The new link's URL, which is shown only once, its podcast feed and its frame. @param {{address: string, feed?: string, frame?: string}} props */
+export const Made = ({ address, feed, frame }) => [
   h(Address, { key: 'address', id: 'link', label: t('share.link'), copy: t('share.copy'), address, main: true }),
   h(ForOtherDevices, { key: 'qr', link: address, id: 'link-other', qr: true }),
+  frame && h(Address, { key: 'frame', id: 'frame', label: t('links.frame'), copy: t('links.frame.copy'), address: frame }),
+  frame && h('p', { key: 'paste', class: 'muted small' }, t('links.frame.hint')),
   feed && h(Address, { key: 'feed', id: 'feed', label: t('links.feed'), copy: t('links.feed.copy'), address: feed }),
   feed && h('p', { key: 'about', class: 'muted small' }, t('links.feed.hint')),
   h('p', { key: 'once', class: 'muted small' }, t('links.once')),

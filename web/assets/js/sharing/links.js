@@ -66,6 +66,7 @@ function Row({ link }) {
     link.expires_at ? t('share.until', { when: dateTime(link.expires_at) }) : t('links.never'),
     link.scope === 'inbox' ? t('links.got', { got: bytes(link.got ?? 0), room: bytes(link.room ?? 0) }) : used,
     link.protected && t('links.protected'),
+    link.embed && t('links.embedded'),
   ].filter(Boolean).join(' · ');
   const name = link.title || link.media || t('links.inbox.name');
   return h('li', { 'data-link': link.id },

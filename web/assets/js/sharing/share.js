@@ -34,7 +34,7 @@ export function startShare() {
     try {
       if (!await enterLibrary()) return;
       byId('share-dialog').close();
-      makeLink(item.name, { media: [item.id] }, item.kind === 'video');
+      makeLink(item.name, { media: [item.id] }, item.kind);
     } catch (error) {
       showMessage(byId('share-error'), error.message);
     }
