@@ -28,7 +28,7 @@ var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 // pagesInCI are the README, and the guides for converting, access, durability and upgrades.
 var pagesInCI = []string{
 	"README", "convert", "recipes", "automation", "lending", "two-computers",
-	"users", "sharing", "scripts", "three-nodes", "backup", "recovery", "upgrading",
+	"users", "sharing", "web-site", "scripts", "three-nodes", "backup", "recovery", "upgrading",
 }
 
 // TestCommands runs the examples of the README, the tutorials and the guides. Each page
@@ -48,6 +48,9 @@ func TestCommands(t *testing.T) {
 		if examples := examplesOf(page, text); examples != nil {
 			t.Run(strings.TrimSuffix(path.Base(page), ".md"), func(t *testing.T) {
 				suite.LongExcept(t, pagesInCI...)
+				if page == "docs/web-site.md" {
+					suite.Tool(t, "rclone")
+				}
 				t.Parallel()
 				followPage(t, program, page, examples)
 			})

@@ -217,7 +217,7 @@ func guarded(terms state.Terms) string {
 	}
 	switch {
 	case terms.Embed && terms.CDN:
-		return "for embedding and a CDN"
+		return "for embedding, for a CDN"
 	case terms.Embed:
 		return "for embedding"
 	case terms.CDN:

@@ -230,6 +230,8 @@ export default {
   'audit.what.library': 'entire library',
   'audit.what.inbox': 'file request',
   'audit.what.to_everyone': 'all users',
+  'audit.what.for_embedding': 'can be embedded',
+  'audit.what.for_a_CDN': 'a CDN can cache it',
   'audit.what.with_a_password': 'password protected',
   'audit.what.with_files': 'with files',
   'audit.what.without_files': 'without files',

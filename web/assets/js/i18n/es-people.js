@@ -230,6 +230,8 @@ export default {
   'audit.what.library': 'toda la biblioteca',
   'audit.what.inbox': 'solicitud de archivos',
   'audit.what.to_everyone': 'todos los usuarios',
+  'audit.what.for_embedding': 'se puede insertar',
+  'audit.what.for_a_CDN': 'una CDN puede guardarlo en caché',
   'audit.what.with_a_password': 'con contraseña',
   'audit.what.with_files': 'con archivos',
   'audit.what.without_files': 'sin archivos',

@@ -66,9 +66,9 @@ const termsOf = (typed, { inbox, video, ladder }, link) => ({
 export const AnyVersion = ({ on }) =>
   h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'any_version', defaultChecked: on }), h('span', null, t('links.anyVersion')));
 
-/** An option for web sites. @param {{name: 'embed' | 'cdn', link?: Link}} props */
-const ForSites = ({ name, link }) => h('label', { class: 'choice' }, h('input', { type: 'checkbox', name, defaultChecked: link?.[name] }),
-  h('span', null, t(`links.${name}`), h('br', null), h('span', { class: 'muted small' }, t(`links.${name}.hint`))));
+/** An option for web sites. @param {{name: 'embed' | 'cdn', link?: Link, label: string, hint: string}} props */
+const ForSites = ({ name, link, label, hint }) => h('label', { class: 'choice' }, h('input', { type: 'checkbox', name, defaultChecked: link?.[name] }),
+  h('span', null, label, h('br', null), h('span', { class: 'muted small' }, hint)));
 
 /** @param {{link?: Link} & Target} props */
 const Terms = ({ link, inbox, video, ladder }) => [
@@ -96,8 +96,8 @@ const Terms = ({ link, inbox, video, ladder }) => [
   }),
   link?.protected && h('label', { key: 'open', class: 'choice' }, h('input', { type: 'checkbox', name: 'open' }), h('span', null, t('links.password.none'))),
   video && h(AnyVersion, { key: 'versions', on: link?.any_version }),
-  !inbox && h(ForSites, { key: 'embed', name: 'embed', link }),
-  ladder && h(ForSites, { key: 'cdn', name: 'cdn', link }),
+  !inbox && h(ForSites, { key: 'embed', name: 'embed', link, label: t('links.embed'), hint: t('links.embed.hint') }),
+  ladder && h(ForSites, { key: 'cdn', name: 'cdn', link, label: t('links.cdn'), hint: t('links.cdn.hint') }),
 ];
 
 /**
