@@ -83,7 +83,7 @@ func TestDeliveriesSayOnceThatPreviewsAreReady(t *testing.T) {
 	st.ok(set)
 	st.ok(song("m2", "copy.mp3", "a"))
 	ladder := song("m3", "film.hls.zip", "ladder")
-	ladder.Content.Kind = "ladder"
+	ladder.Content.Kind = Ladder
 	st.ok(ladder)
 	want := []Event{
 		{Type: PreviewsReadyEvent, At: ladder.At, Media: "m3"}, {Type: PreviewsReadyEvent, At: first.At, Media: "m2"},

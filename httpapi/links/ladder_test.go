@@ -56,7 +56,7 @@ func addLadder(r *apitest.Rig, id state.MediaID, files map[string]string) string
 	r.Token("ana")
 	r.Upgrade()
 	content := state.Content{
-		Blob: r.Disk.Content(r.T, pack.String()).Blob, Kind: "ladder", Type: "application/zip", Duration: 60,
+		Blob: r.Disk.Content(r.T, pack.String()).Blob, Kind: state.Ladder, Type: "application/zip", Duration: 60,
 		Streams: state.StreamsOf(state.Stream{Type: "video", Codec: "h264", Width: 960, Height: 720}),
 	}
 	r.Log.Must(r.T, state.AddMedia{ID: id, Owner: r.User("ana").ID, Name: string(id) + ".hls.zip", Content: content, At: r.Clock.Now()})
@@ -254,7 +254,7 @@ func TestLadderThatIsNoZipFileIsAnError(t *testing.T) {
 	r := apitest.New(t)
 	r.Token("ana")
 	r.Upgrade()
-	content := state.Content{Blob: r.Disk.Content(t, "no zip file").Blob, Kind: "ladder", Type: "application/zip"}
+	content := state.Content{Blob: r.Disk.Content(t, "no zip file").Blob, Kind: state.Ladder, Type: "application/zip"}
 	r.Log.Must(t, state.AddMedia{ID: "film", Owner: r.User("ana").ID, Name: "film.hls.zip", Content: content, At: r.Clock.Now()})
 	r.Get("/media/film/hls/master.m3u8").Want(500)
 }

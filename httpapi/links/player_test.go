@@ -21,8 +21,14 @@ func TestEmbeddingNeedsTheOwnersChoice(t *testing.T) {
 	described := func() api.Embedded {
 		return apitest.Read[api.Embedded](visit(r, "/oembed?url="+url.QueryEscape(link.Page)).Want(200))
 	}
-	notice := string(visit(r, strings.Replace(link.Player, token, strings.Repeat("x", 32), 1)).Want(404).Body)
-	wantBody(visit(r, link.Player).Want(404), notice)
+	unknown := visit(r, strings.Replace(link.Player, token, strings.Repeat("x", 32), 1))
+	wantNotice := func(player string) {
+		t.Helper()
+		if got := visit(r, player); got.Status != 404 || string(got.Body) != string(unknown.Body) {
+			t.Errorf("got %d and %d bytes, want 404 and the notice for an unknown link", got.Status, len(got.Body))
+		}
+	}
+	wantNotice(link.Player)
 	if got := described(); got.Type != "link" || got.HTML != "" {
 		t.Errorf("got %+v, want a plain link", got)
 	}
@@ -36,7 +42,7 @@ func TestEmbeddingNeedsTheOwnersChoice(t *testing.T) {
 	change(api.ShareTerms{Password: new(apitest.Password)}).Refused(400, "embed")
 	change(api.ShareTerms{Downloads: new(3)}).Refused(400, "embed")
 	change(api.ShareTerms{Embed: new(false), Downloads: new(3)}).Want(200)
-	wantBody(visit(r, link.Player).Want(404), notice)
+	wantNotice(link.Player)
 	change(api.ShareTerms{Embed: new(true)}).Refused(400, "embed")
 
 	inbox := api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Embed: new(true), Room: new(int64(1))}}
@@ -46,9 +52,9 @@ func TestEmbeddingNeedsTheOwnersChoice(t *testing.T) {
 	revoked, _ := r.AddShare("ana", ask)
 	expired, _ := r.AddShare("ana", ask)
 	apitest.Step("DELETE", "/shares/"+revoked.ID, "ana", nil)(r)
-	wantBody(visit(r, revoked.Player).Want(404), notice)
+	wantNotice(revoked.Player)
 	r.Clock.Advance(8 * 24 * time.Hour)
-	wantBody(visit(r, expired.Player).Want(404), notice)
+	wantNotice(expired.Player)
 }
 
 func TestEmbeddingGetsItsAddressesWithTheLink(t *testing.T) {

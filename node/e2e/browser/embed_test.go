@@ -113,6 +113,9 @@ func TestEmbeddedFilmPlaysOnAnotherSite(t *testing.T) {
 		inFrame(t, page, other+" is refused", `location.protocol === 'chrome-error:'`)
 	}
 	embedsFromTheDialog(t, owner, page)
+	do(t, owner, "play the ladder as its owner", click("#sheet [data-close]"), to("conversions"), click(`#jobs [data-action="play"]`))
+	moves(t, owner, "#video-player")
+	noComplaints(t, owner)
 
 	for _, link := range e2e.Sure(ana.Shares(t.Context())) {
 		if err := ana.Unshare(t.Context(), link.ID); err != nil {
@@ -132,5 +135,4 @@ func embedsFromTheDialog(t *testing.T, owner, visitor context.Context) {
 	becomes(t, visitor, "the title of the frame", `document.querySelector('iframe').title`, `"><b>`)
 	inFrame(t, visitor, "press it", `($('#link-play').click(), true)`)
 	inFrame(t, visitor, "the film plays", `$('video').currentTime > 0.3`)
-	noComplaints(t, owner)
 }

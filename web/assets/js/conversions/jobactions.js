@@ -34,7 +34,7 @@ function Buttons({ job }) {
   const over = isOver(job);
   const repeats = job.status === 'completed' && Boolean(job.input_id) && !job.rule_id;
   const ladder = isLadder(job.output_format);
-  const uses = [['download', 'action.download'], ['share', 'action.share'], ...(ladder ? [] : [['play', 'jobs.play']])];
+  const uses = [['download', 'action.download'], ['share', 'action.share'], ...(ladder && result ? [] : [['play', 'jobs.play']])];
   return h('div', { class: 'job-actions' },
     output && uses.map(([action, text]) => h(Button, { key: action, icon: action, action, class: 'compact', run: use(action) }, t(text))),
     ladder && output && !result && h(Button, { key: 'delete', icon: 'trash', action: 'delete', class: 'compact', run: use('delete') }, t('delete.confirm')),

@@ -91,10 +91,10 @@ export default {
   'cannot be combined with a password or a download limit: turn off one of them':
     'no se puede combinar con una contraseña ni con un límite de descargas: desactiva una de las opciones',
   'is only for a link to one ladder: convert the video to the format hls first':
-    'solo sirve para un enlace a una escalera de calidades: convierte primero el vídeo al formato hls',
+    'solo sirve para un enlace a un vídeo para un sitio web: convierte primero el vídeo al formato hls',
   'this ladder has no such file: start with master.m3u8 or manifest.mpd':
-    'esta escalera de calidades no tiene ese archivo: empieza por master.m3u8 o manifest.mpd',
-  'this ladder was replaced: load it again': 'esta escalera de calidades se ha reemplazado: vuelve a cargarla',
+    'este vídeo para un sitio web no tiene ese archivo: empieza por master.m3u8 o manifest.mpd',
+  'this ladder was replaced: load it again': 'este vídeo se ha reemplazado: vuelve a cargarlo',
   'is missing: choose among %s': 'falta: elige entre {1}',
   'no such delivery: specify its number': 'ese envío no existe: indica su número',
   'only administrators get %s: leave it out': 'solo los administradores reciben {1}: omítelo',

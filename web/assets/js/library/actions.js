@@ -29,6 +29,12 @@ import { openWords } from '../player/lyrics.js';
 /** @typedef {import('../media.js').Item} Item */
 /** @typedef {import('../ui/menu.js').Entry} Entry */
 
+/** Plays a ladder as the visitors of its link see it: as a film, without a resume position or a play count. @param {{id: string}} ladder */
+export async function playLadder({ id }) {
+  const [item, url] = await Promise.all([api.media(id), api.mediaURL({ id })]);
+  play([{ ...item, kind: 'video', use_hls: true, url }], 0);
+}
+
 /**
  * Plays an item and queues the rest of the list. An episode or audiobook chapter is followed by the next one in its series or book instead.
  * @param {Item[]} items
@@ -36,6 +42,7 @@ import { openWords } from '../player/lyrics.js';
  * @param {() => Promise<Item[]>} [all] fetches the whole list
  */
 export async function playAt(items, at, all) {
+  if (items[at].kind === 'ladder') return playLadder(items[at]);
   if (items[at].kind === 'video' && items[at].id === now.peek().id && isSmall.peek()) { // it is minimised
     isSmall.value = paused.value = false;
     return;

@@ -22,7 +22,7 @@ import { Button, icon } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { KeepCopy, PinMark, pinOffer } from '../machines/pins.js';
 import { openNewRule } from '../conversions/ruleform.js';
-import { remove as removeItems } from './actions.js';
+import { playLadder, remove as removeItems } from './actions.js';
 import { openShare } from '../sharing/share.js';
 import { onlyPlays } from '../state.js';
 
@@ -135,6 +135,7 @@ const chooseKind = (path, kind) => openSheet({
 function File({ file }) {
   const [name, item, isLadder] = [lastOf(file.path), /** @type {any} */ (file), file.kind === 'ladder'];
   const entries = () => [
+    { action: 'play', icon: 'play', text: t('jobs.play'), run: () => playLadder(item).catch((error) => toast(error.message, 'bad')) },
     { action: 'download', icon: 'download', text: t('action.download'), run: () => download(item) },
     mayChange() && { action: 'share', icon: 'share', text: t('action.share'), run: () => openShare(item) },
     mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => removeItems([item]) },
