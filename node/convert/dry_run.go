@@ -108,6 +108,9 @@ func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
 		shown.Output = api.TrackFormat{Codec: p.Audio.For(t.Stream).Codec.ID, Channels: p.Audio.ChannelsOf(t.Stream)}
 	default:
 		shown.Output.Codec = t.Encoder
+		if p.Format.IsLadder() { // its MP4 is only a step
+			shown.Output.Codec = "webvtt"
+		}
 	}
 	return shown
 }

@@ -53,7 +53,8 @@ func (u User) Sections() []string {
 // hasFolders reports whether the top folder lists something besides media items.
 func (u User) hasFolders() bool {
 	v := u.View()
-	return hasAny(v.FoldersIn(u.ID, state.Root)) || hasAny(v.SidecarsIn(u.ID, state.Root)) || len(v.LibrariesSharedWith(u.ID)) > 0
+	hasFiles := hasAny(v.SidecarsIn(u.ID, state.Root)) || hasAny(v.ItemsIn(u.ID, state.Root)) // a ladder is not among the media
+	return hasAny(v.FoldersIn(u.ID, state.Root)) || hasFiles || len(v.LibrariesSharedWith(u.ID)) > 0
 }
 
 func hasAny[T any](things iter.Seq[T]) bool {

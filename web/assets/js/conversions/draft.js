@@ -2,7 +2,7 @@
 // The settings of a conversion while they are chosen. A preset only fills them in, so what a form shows is what is requested.
 
 import { batch, computed, signal } from '../../vendor/preact/signals.js';
-import { known, optionAbout } from './formats.js';
+import { isLadder, known, optionAbout } from './formats.js';
 import { isByNumber, mainOf, parseTracks } from './tracklist.js';
 
 /** @typedef {import('./formats.js').Option} Option */
@@ -169,6 +169,7 @@ export class Draft {
   /** @param {string} format */
   chooseFormat(format) {
     this.#refit(() => {
+      if (isLadder(format) && this.preset.peek()) this.choosePreset(null); // its codec may not play in every browser
       this.format.value = format;
       this.#changed([]);
     });

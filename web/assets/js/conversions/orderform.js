@@ -5,6 +5,7 @@ import { useEffect, useRef } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
 import { useSignal } from '../../vendor/preact/signals.js';
 import { icon } from '../ui/components.js';
+import { isLadder } from './formats.js';
 import { t, tn } from '../i18n.js';
 import { extension } from '../media.js';
 import { showRefusedField, Unused } from './options.js';
@@ -24,7 +25,7 @@ export const offeredPresets = (order) =>
 export function outputText({ items: { value: items }, draft, kind }) {
   const [{ name, temporary }, format] = [items[0], draft.format.value];
   const ending = extension(name);
-  const output = `${items.length > 1 ? '…' : name.slice(0, ending ? -ending.length - 1 : undefined)}_converted.${format}`;
+  const output = `${items.length > 1 ? '…' : name.slice(0, ending ? -ending.length - 1 : undefined)}_converted.${format}${isLadder(format) ? '.zip' : ''}`;
   return [kind !== draft.about.value?.kind && t('convert.audioOnly'), temporary ? t('convert.temporary') : t('convert.output', { name: output })]
     .filter(Boolean).join(' ');
 }

@@ -12,7 +12,7 @@ import { Estimate } from './estimate.js';
 import { purposeText } from '../formats.js';
 import { t } from '../../i18n.js';
 import { noteText } from '../../nodetext.js';
-import { FormatField, OptionGroups } from '../options.js';
+import { FormatField, OptionField, OptionGroups } from '../options.js';
 import { offeredPresets, OrderForm, presetsFor, SavePreset } from '../orderform.js';
 import { PriorityField } from '../priority.js';
 import { CodecField, QualityField, sizeChoices } from './quality.js';
@@ -42,7 +42,7 @@ export function FilmView({ order }) {
   const [codec, crop, burn, ladder] = ['video_codec', 'crop', 'burn_subtitles', 'ladder']
     .map((name) => draft.options.value.find((option) => option.name === name));
   const own = {
-    video_codec: null, crf: null, from: null, to: null,
+    video_codec: null, crf: null, ladder: null, from: null, to: null,
     crop: crop && h(CropField, { key: 'crop', form, option: crop, found: planned.crop }),
     burn_subtitles: burn && h(BurnField, { key: 'burn', form, option: burn, tracks }),
   };
@@ -55,6 +55,7 @@ export function FilmView({ order }) {
         h(PresetField, { order }),
         h(FormatField, { form, kinds: order.kinds }),
         ladder && h('p', { id: 'convert-ladder', class: 'hint' }, t('convert.ladderHint')),
+        ladder && h(OptionField, { form, option: ladder }),
         codec && h(CodecField, { form, option: codec }),
         codec && h(QualityField, { form, size, isCopied }),
         h(VideoTrack, { tracks }),
