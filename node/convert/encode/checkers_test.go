@@ -30,7 +30,7 @@ var checkers = map[string]checker{
 	"mkv":  {"mkvmerge", []string{"-J"}, judgeMatroska},
 	"webm": {"mkvmerge", []string{"-J"}, judgeMatroska},
 	"mp3":  mediaInfo, "wav": mediaInfo, "aac": mediaInfo, "m4a": mediaInfo,
-	"mp4": mediaInfo, "mov": mediaInfo, "avi": mediaInfo,
+	"mp4": mediaInfo, "mov": mediaInfo, "avi": mediaInfo, "hls": mediaInfo,
 }
 
 var mediaInfo = checker{"mediainfo", []string{"--Output=JSON"}, judgeMediaInfo}

@@ -21,7 +21,7 @@ func TestConvertSongAndFilmToEveryFormat(t *testing.T) {
 	infos := map[media.MediaKind]media.Info{media.Audio: ffmpegtest.Probe(t, r, inputs[media.Audio]), media.Video: ffmpegtest.Probe(t, r, inputs[media.Video])}
 	for _, f := range spec.Formats() {
 		for kind, input := range inputs {
-			if f.Kind == media.Video && kind == media.Audio {
+			if f.Kind == media.Video && kind == media.Audio || f.IsLadder() { // package ladder tests its result
 				continue
 			}
 			t.Run(string(kind)+" to "+f.Name, func(t *testing.T) {

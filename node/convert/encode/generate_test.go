@@ -75,7 +75,7 @@ func TestGenerateEveryFormat(t *testing.T) {
 	r := ffmpegtest.Runner(t)
 	dir := t.TempDir()
 	for _, f := range spec.Formats() {
-		if f.Name == "webm" || f.Name == "mkv" || f.Name == "mov" {
+		if f.Name == "webm" || f.Name == "mkv" || f.Name == "mov" || f.IsLadder() {
 			continue // slow, and built like mp4
 		}
 		path := filepath.Join(dir, "example."+f.Name)

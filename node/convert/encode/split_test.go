@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -128,7 +129,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 	if len(x.Pictures) != 75 || len(x.Keys) != 3 || x.Unfit != "" {
 		t.Fatalf("%d pictures, keys %v, %s, want 75 Pictures and 3 Keys and x.Unfit empty", len(x.Pictures), x.Keys, x.Unfit)
 	}
-	for _, f := range spec.Formats() {
+	for _, f := range slices.DeleteFunc(spec.Formats(), spec.Format.IsLadder) { // which is cut at its own keyframes
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
 				suite.LongExcept(t, "mp4_libx264", "mkv_libx265", "webm_libsvtav1")
