@@ -62,6 +62,13 @@ func writeFormats(page *markdown) {
 	page.paragraph("## Codecs")
 	page.paragraph("The first of each list is the default. `copy` [keeps the original](conversions.md#copying-audio), if the format can hold it.")
 	page.table("Format | `--video-codec` | `--audio-codec`", codecs)
+
+	ladder, _ := spec.Lookup("hls")
+	var flags []string
+	for _, o := range ladder.Options {
+		flags = append(flags, "--"+dashes(o.Name))
+	}
+	page.paragraph("[`hls`](ladder.md) has AAC, and of the options below only " + code(flags...) + ".")
 }
 
 func writePresets(t *testing.T, page *markdown) {
@@ -89,8 +96,9 @@ type target struct {
 	codec  spec.CodecChoice
 }
 
+// allTargets leaves out the ladder, whose few options are listed apart.
 func allTargets() (all []target) {
-	for _, f := range spec.Formats() {
+	for _, f := range slices.DeleteFunc(spec.Formats(), spec.Format.IsLadder) {
 		codecs := f.Codecs()
 		if codecs == nil {
 			codecs = []spec.CodecChoice{{Options: f.Options}}
@@ -121,6 +129,10 @@ func optionRows(option spec.Option) (rows [][]string) {
 	name := code("--" + dashes(option.Name))
 	if strings.HasSuffix(option.Name, "_codec") {
 		return [][]string{{name, meaning, "see [Codecs](#codecs)", "", ""}}
+	}
+
+	if option.Name == "ladder" {
+		return [][]string{{name, meaning, valuesOf(option), "", code("hls")}}
 	}
 
 	var ranges [][2]string

@@ -2,6 +2,7 @@ package previews
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"malla/node/ffmpeg"
@@ -21,8 +22,10 @@ func (d *Decoder) Thumbnails(ctx context.Context, v ffmpeg.InputFile) (files map
 	if len(seen.Thumbs) == 0 {
 		return nil, 0, errNoPictures
 	}
+	seen.Thumbs = seen.Thumbs[:min(len(seen.Thumbs), int(math.Ceil(v.Info.Duration/seen.Every)))]
 	files, err = thumbnailFiles(seen, v.Info.Duration)
-	return files, float64(slices.Index(seen.Scenes, poster(seen))) * p.apart, err
+	const nearest = 0.49 // each scene is the last frame whose time is rounded to its own
+	return files, (float64(slices.Index(seen.Scenes, poster(seen))) + nearest) * p.apart, err
 }
 
 // Poster returns the first frame of a video as a large JPEG.

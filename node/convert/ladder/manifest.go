@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/xml"
 	"fmt"
+	"math/big"
 
 	"malla/node/hls"
 	"malla/node/media"
@@ -62,10 +63,15 @@ func (m *manifest) videoSet(rungs []*track, rate media.Rational) {
 	}
 	m.template(rungs[0])
 	for _, t := range rungs {
-		m.line(3, `<Representation id="%s" bandwidth="%d" codecs="%s" width="%d" height="%d" frameRate="%d/%d"/>`,
-			t.name, t.peak(t.segments), t.codec, t.stream.Width, t.stream.Height, rate.Num, rate.Den)
+		m.line(3, `<Representation id="%s" bandwidth="%d" codecs="%s" width="%d" height="%d" sar="%s" frameRate="%d/%d"/>`,
+			t.name, t.peak(t.segments), t.codec, t.stream.Width, t.stream.Height, t.pixelShape(), rate.Num, rate.Den)
 	}
 	m.line(2, `</AdaptationSet>`)
+}
+
+func (t *track) pixelShape() string {
+	shape := big.NewRat(int64(t.shownWidth), int64(t.stream.Width))
+	return shape.Num().String() + ":" + shape.Denom().String()
 }
 
 func (m *manifest) beginSet(kind, mimeType, language, more string) {

@@ -7,6 +7,7 @@ package ladder
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -54,15 +55,15 @@ func (r *rung) frames() (n int) {
 }
 
 // unfit returns the error for rungs that players could not switch between.
-func unfit(why string) error {
-	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The rungs of the ladder do not fit together.", Log: why}
+func unfit(why error) error {
+	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The rungs of the ladder do not fit together.", Log: why.Error()}
 }
 
 // add appends the video of a file.
 func (r *rung) add(f File) error {
 	tracks, err := mp4.ReadTracks(f, f.Size())
 	if err != nil || len(tracks) == 0 || tracks[0].Type != "video" {
-		return unfit(fmt.Sprint(r.name(), " has no video: ", err))
+		return unfit(errors.Join(fmt.Errorf("%s has no video", r.name()), err))
 	}
 	t := tracks[0]
 	if r.groups == nil {
@@ -71,17 +72,17 @@ func (r *rung) add(f File) error {
 	_, config := t.Header.DecoderConfig()
 	_, first := r.header.DecoderConfig()
 	if config == nil || !bytes.Equal(config, first) || int(t.Header.Height>>16) != r.video.Out.Height {
-		return unfit(r.name() + " has another codec header or size")
+		return unfit(fmt.Errorf("%s has another codec header or size", r.name()))
 	}
 	if r.frames()%r.video.KeyFrames != 0 {
-		return unfit(r.name() + " is cut between two keyframes")
+		return unfit(fmt.Errorf("%s is cut between two keyframes", r.name()))
 	}
 
 	shownBefore := int64(-1 << 62)
 	for packets := range slices.Chunk(t.Packets, r.video.KeyFrames) {
 		isOdd := func(p mp4.Packet) bool { return p.Key || p.PTS <= packets[0].PTS }
 		if !packets[0].Key || packets[0].PTS <= shownBefore || slices.ContainsFunc(packets[1:], isOdd) {
-			return unfit(r.name() + " has other keyframes")
+			return unfit(fmt.Errorf("%s has other keyframes", r.name()))
 		}
 		shownBefore = slices.MaxFunc(packets, func(a, b mp4.Packet) int { return cmp.Compare(a.PTS, b.PTS) }).PTS
 		r.groups = append(r.groups, group{f, packets})
@@ -104,7 +105,7 @@ func readRungs(v plan.Video, top File, parts []File) ([]*rung, error) {
 			return nil, fmt.Errorf("read the rungs: %w", err)
 		}
 		if len(attached) != len(all)-1 {
-			return nil, unfit(fmt.Sprintf("a part has %d rungs instead of %d", len(attached)+1, len(all)))
+			return nil, unfit(fmt.Errorf("a part has %d rungs instead of %d", len(attached)+1, len(all)))
 		}
 		for i, f := range attached {
 			if err := all[i+1].add(f); err != nil {
@@ -114,7 +115,7 @@ func readRungs(v plan.Video, top File, parts []File) ([]*rung, error) {
 	}
 	for _, r := range all {
 		if r.frames() != all[0].frames() {
-			return nil, unfit(fmt.Sprintf("%s has %d frames instead of %d", r.name(), r.frames(), all[0].frames()))
+			return nil, unfit(fmt.Errorf("%s has %d frames instead of %d", r.name(), r.frames(), all[0].frames()))
 		}
 	}
 	return all, nil

@@ -27,6 +27,7 @@ type span struct {
 type track struct {
 	name, codec string
 	stream      media.Stream
+	shownWidth  int   // differs from the stream's if its pixels are not square
 	clock       int64 // ticks in a second
 	segments    []span
 	keyframes   []span
@@ -131,6 +132,7 @@ func (c clock) segmentsOf(r *rung) [][]group {
 func (a *archive) writeRung(r *rung, c clock) (*track, error) {
 	t := &track{name: r.name(), codec: r.header.CodecString(), clock: c.second}
 	t.stream = media.Stream{Width: r.video.Out.Width, Height: r.video.Out.Height, Color: r.video.Color()}
+	t.shownWidth = int(math.Round(float64(r.header.Width) / (1 << 16)))
 	if err := a.addInit(t, "video", r.header, c.delay*c.frame); err != nil {
 		return nil, err
 	}
@@ -167,7 +169,7 @@ func (a *archive) writeRung(r *rung, c clock) (*track, error) {
 func (a *archive) addInit(t *track, kind string, header mp4.Fragmented, delay int64) error {
 	data, err := hls.Init(kind, header, t.clock, delay)
 	if err != nil {
-		return unfit(err.Error())
+		return unfit(err)
 	}
 	return a.add(t.name+"/init.mp4", data)
 }

@@ -94,6 +94,8 @@ export default {
   '%s has parts that the file hides': '{+1} tiene partes que el archivo oculta',
   'The subtitles and their fonts have more than %d MiB.': 'Los subtítulos y sus fuentes ocupan más de {1} MiB.',
   'The graphics card has decoded the video with errors.': 'La tarjeta gráfica decodificó el vídeo con errores.',
+  'The audio of the ladder is not stereo AAC.': 'El audio de la escalera no es AAC estéreo.',
+  'The rungs of the ladder do not fit together.': 'Los peldaños de la escalera no encajan entre sí.',
   'The segments have different codec headers.': 'Los segmentos tienen cabeceras de códec distintas.',
   'This node does not have enough free space for a segment.': 'Este nodo no tiene espacio para un segmento.',
   'The Dolby Vision or HDR10+ data cannot be written: %s.': 'No se pueden escribir los datos de Dolby Vision o HDR10+: {+1}.',

@@ -121,6 +121,12 @@ export default {
   'not a bitrate': 'no es una tasa de bits',
   'there is no such option; %s': 'esa opción no existe; {+1}',
   'the encoder is not valid': 'el codificador no es válido',
+  'must list 1 to %d heights, such as 1080p,720p,360p': 'debe indicar de 1 a {1} alturas, como 1080p,720p,360p',
+  'must list heights from %dp to %dp, such as 1080p,720p,360p': 'debe indicar alturas de {1}p a {2}p, como 1080p,720p,360p',
+  'the rungs are not valid': 'los peldaños no son válidos',
+  'browsers play no HDR in H.264; omit it, or choose the video_codec hevc, av1 or vp9':
+    'los navegadores no reproducen HDR en H.264; omítelo, o elige el video_codec hevc, av1 o vp9',
+  'does not work for the format %s: leave it out': 'no funciona con el formato {1}: omítelo',
   'the preset or the CRF is not valid': 'la velocidad o el CRF no son válidos',
   'cannot be %s for the purpose %s; omit it to get %s': 'no puede ser {1} con el preajuste {2}: omítelo para obtener {3}',
   'the song is %s s long; choose an earlier time': 'la canción dura {1} s: elige un momento anterior',

@@ -26,6 +26,7 @@ export const notes = {
   nothing_to_burn: 'El archivo no tiene subtítulos de ese tipo para incrustar.',
   deinterlaced: 'El vídeo se desentrelazó.',
   motion_reduced: 'El resultado tiene {frames} de las {fields} imágenes por segundo. Para conservar todo el movimiento, elige esa frecuencia.',
+  rung_too_high: 'La escalera no tiene {rung}p: el vídeo solo tiene {height}p, y nunca se amplía.',
   telecine_undone: 'El vídeo era una película con telecine. Se restauraron sus 23,976 imágenes por segundo originales.',
   interlacing_unmarked: 'El vídeo sigue entrelazado, pero este formato no puede indicarlo: pueden verse líneas en las escenas con movimiento.',
   depth_reduced: 'El color se redujo de {from} a {to} bits.',
