@@ -235,6 +235,9 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cache-Control", "no-cache")
+	if strings.HasPrefix(address, assets) { // in a sandboxed frame, the small player has no origin
+		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
+	}
 	if asked == s.version {
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}

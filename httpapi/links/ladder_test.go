@@ -124,7 +124,7 @@ func TestLadderIsServedInPlace(t *testing.T) {
 	visit(r, link.Manifest).Want(200)
 	page := visit(r, link.Page).Want(200)
 	item := apitest.LinkPageData(t, page).Items[0]
-	if item.Kind != "video" || !item.UseHLS || strings.Contains(string(page.Body), "og:video") {
+	if item.Kind != "video" || item.Title != "film" || !item.UseHLS || strings.Contains(string(page.Body), "og:video") {
 		t.Errorf("got %+v, want a video that is only streamed", item)
 	}
 	wantBody(visit(r, item.Poster).Want(200), "poster")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/media"
 )
 
 // LinkTarget is the target of a public link. Exactly one field must be set.
@@ -88,5 +89,8 @@ func (u User) LinkTitle(link *state.Share) string {
 // Title returns the display title of an item: its title tag, or else its name without the
 // extension.
 func (u User) Title(m *state.Media) string {
+	if m.IsLadder() { // it stands for its film
+		return cmp.Or(m.Song().Title, strings.TrimSuffix(strings.TrimSuffix(m.Name, "."+media.LadderExtension), "_converted"), m.Name)
+	}
 	return cmp.Or(m.Song().Title, strings.TrimSuffix(m.Name, u.Extension(m.Name)))
 }

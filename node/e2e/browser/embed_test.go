@@ -112,6 +112,8 @@ func TestEmbeddedFilmPlaysOnAnotherSite(t *testing.T) {
 		onAnotherSite(t, page, fmt.Sprintf(`<iframe src=%q></iframe>`, other))
 		inFrame(t, page, other+" is refused", `location.protocol === 'chrome-error:'`)
 	}
+	do(t, page, "play it on the page of the link", chromedp.Navigate(strings.TrimSuffix(player, "/player")), click("#link-play"))
+	moves(t, page, "#video-player")
 	embedsFromTheDialog(t, owner, page)
 	do(t, owner, "play the ladder as its owner", click("#sheet [data-close]"), to("conversions"), click(`#jobs [data-action="play"]`))
 	moves(t, owner, "#video-player")
@@ -126,13 +128,14 @@ func TestEmbeddedFilmPlaysOnAnotherSite(t *testing.T) {
 	inFrame(t, page, "a revoked link says so", `$('#link-gone')`)
 }
 
-// embedsFromTheDialog copies the code for the film that is no ladder, and opens it on another site.
+// embedsFromTheDialog copies the code for the film that is no ladder, and opens it on another site, in a sandbox as blogs do with oEmbed.
 func embedsFromTheDialog(t *testing.T, owner, visitor context.Context) {
 	t.Helper()
 	do(t, owner, "ask for a link that allows embedding", click(in("Tom & Jo.mkv", "more")), click(of("share")), click("#share-more"),
 		paste("#sheet-title", `"><b>`), click(`#sheet [name="embed"]`), click(confirm), visible("#frame-made"))
-	onAnotherSite(t, visitor, eval[string](t, owner, `document.querySelector('#frame-made').value`))
+	frame := eval[string](t, owner, `document.querySelector('#frame-made').value`)
+	onAnotherSite(t, visitor, strings.Replace(frame, "<iframe", `<iframe sandbox="allow-scripts"`, 1))
 	becomes(t, visitor, "the title of the frame", `document.querySelector('iframe').title`, `"><b>`)
 	inFrame(t, visitor, "press it", `($('#link-play').click(), true)`)
-	inFrame(t, visitor, "the film plays", `$('video').currentTime > 0.3`)
+	inFrame(t, visitor, "the film plays", `$('video').currentTime > 0.3 && $('video').clientHeight === innerHeight`)
 }

@@ -116,7 +116,12 @@ export async function openStream(media, item, { at, choice, master, shows, faile
     emeController: undefined, cmcdController: undefined, interstitialsController: undefined,
   });
 
-  const levelOf = (/** @type {string} */ name) => hls.levels.findIndex(({ uri }) => nameOf(uri) === name);
+  /** A ladder may have a quality in SDR and in HDR. The range that plays is kept. @param {string} name */
+  function levelOf(name) {
+    const named = hls.levels.filter(({ uri }) => nameOf(uri) === name);
+    const range = hls.levels[hls.currentLevel]?.videoRange ?? 'SDR';
+    return hls.levels.indexOf(named.find(({ videoRange }) => videoRange === range) ?? named[0]);
+  }
   const soundOf = (/** @type {string} */ name) => hls.audioTracks.findIndex(({ url }) => nameOf(url) === name);
 
   let best = -1; // highest useful level that the mesh can encode in time

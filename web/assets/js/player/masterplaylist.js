@@ -27,11 +27,11 @@ const attributesOf = (line) =>
 
 /**
  * The name of a playlist, from its URL: v720, copy, a1, s3. The suffix for burned-in subtitles is removed. In a ladder it is the
- * name of the folder, such as audio-1, and 720p becomes v720.
+ * name of the folder, such as audio-1, and 720p or 720p-hdr becomes v720.
  * @param {string} address
  */
 export const nameOf = (address) =>
-  /([^/?]+)(?:\/index)?\.m3u8/.exec(address)?.[1].replace(/^(copy|v\d+)s\d+$/, '$1').replace(/^(\d+)p$/, 'v$1') ?? '';
+  /([^/?]+)(?:\/index)?\.m3u8/.exec(address)?.[1].replace(/^(copy|v\d+)s\d+$/, '$1').replace(/^(\d+)p(-hdr)?$/, 'v$1') ?? '';
 
 /** Whether a master playlist is that of a ladder, whose segments need no encoding. @param {string} master */
 export const isLadder = (master) => /^\d+p\/index\.m3u8/m.test(master);
