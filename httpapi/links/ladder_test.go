@@ -122,6 +122,9 @@ func TestLadderIsServedInPlace(t *testing.T) {
 	wantBody(visit(r, link.URL).Want(200), pack)
 	wantBody(visit(r, link.Poster).Want(200), "poster")
 	visit(r, link.Manifest).Want(200)
+	if link.Feed != "" {
+		t.Errorf("got the feed %s, want none, because it would be empty", link.Feed)
+	}
 	page := visit(r, link.Page).Want(200)
 	item := apitest.LinkPageData(t, page).Items[0]
 	if item.Kind != "video" || item.Title != "film" || !item.UseHLS || strings.Contains(string(page.Body), "og:video") {

@@ -105,6 +105,9 @@ func (c call) makeShare() error {
 		told.URL, told.Feed = base+"/s/"+token, told.Page+"/"+podcast.Name
 		told.LinkAddresses = addressesOf(told.Page, c.View().Item(s.Media))
 	}
+	if told.Manifest != "" {
+		told.Feed = "" // podcast apps cannot play a ladder
+	}
 	return c.SendJSON(told)
 }
 
