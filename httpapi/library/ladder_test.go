@@ -15,7 +15,8 @@ func finishLadder(r *apitest.Rig, text string) (state.Media, error) {
 	ask := api.ConvertRequest{InputFile: "film.mp4", OutputFormat: state.LadderFormat}
 	job := apitest.Read[api.Converting](r.Do(apitest.Request{Method: "POST", Path: "/convert", As: "ana", Body: ask}).Want(200)).JobID
 	r.Assign(job)
-	made := state.FinishTask{Task: state.TaskID(job + "-t"), Attempt: 1, Output: r.Disk.Content(r.T, text), Media: state.MediaID(rand.Text()), At: r.Clock.Now()}
+	made := state.FinishTask{Task: state.TaskID(job + "-t"), Attempt: 1, Media: state.MediaID(rand.Text()), At: r.Clock.Now()}
+	made.Output = r.Disk.Content(r.T, text)
 	made.Output.Kind, made.Output.Type = state.Ladder, "application/zip"
 	_, err := r.Log.Propose(r.T.Context(), made)
 	m, _ := r.Log.View().Media(made.Media)

@@ -61,6 +61,9 @@ func Import(u library.User, name string, data []byte) (made state.Playlist, miss
 	}
 	found, missing := match(list.lines, func(yield func(*state.Media) bool) {
 		for m := range u.View().AllOf(u.ID) {
+			if m.IsLadder() {
+				continue
+			}
 			there := *m
 			if m.Within == nil { // a playlist names the whole file, which stands for all its cue tracks
 				there.Path = u.View().PathOf(m)
