@@ -55,9 +55,11 @@ type settings struct {
 	filmSeconds float64
 	stretch     float64
 	plot        string
+
+	ladderSeconds float64
 }
 
-// allCases are those of the parts transcode, speedup, scenes, quality, shrink, collection, film, lending and unequal.
+// allCases are those of the parts transcode, speedup, scenes, quality, shrink, collection, film, ladder, lending and unequal.
 var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes " +
 	"alone disk 3 8 32 simulated simulated-8 tenfold speed idle scenes handbrake clips films mixed slow pinned")
 
@@ -123,6 +125,12 @@ var parts = []part{
 		"malla shrink beside a loop of ffmpeg and its dry run, on three slow nodes, and a second run over 10,000 files (needs Linux and the package opencv-doc)",
 		true, time.Hour, shrinkPart,
 	},
+	{
+		"ladder",
+		"malla transcode --format hls beside one ffmpeg command (case alone), on four slow nodes (speed), and beside Apple's example ladder " +
+			"(size; needs the package opencv-doc)",
+		true, 2 * time.Hour, ladderPart,
+	},
 	{"unequal", "malla transcode on unequal nodes, with a slow machine added, and on two real cores (ten minutes; needs Linux)", true, time.Hour, unequal},
 	{"lending", "convert-only nodes beside storing nodes, and what 200 idle ones cost their host (five minutes; needs Linux)", true, time.Hour, lending},
 	{
@@ -140,15 +148,16 @@ func main() {
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, quality, shrink, collection, film, lending, unequal: which cases")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, scenes, quality, shrink, collection, film, ladder, lending, unequal: which cases")
 	flag.IntVar(&s.runs, "runs", 5, "single, transcode, scenes, blobs, proposals, peers, film, unequal: runs of each, of which the median counts")
 	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode, film: length of the 720p film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")
 	flag.IntVar(&s.songs, "songs", 3000, "collection: how many songs")
 	flag.IntVar(&s.films, "films", 6, "fairness: how many films")
-	flag.Float64Var(&s.cores, "cores", 0.4, "speedup, shrink, lending, unequal: of each node")
+	flag.Float64Var(&s.cores, "cores", 0.4, "speedup, shrink, ladder, lending, unequal: of each node")
 	flag.StringVar(&s.film, "film", "light", "speedup: light, for a film of little work a segment, or full")
 	flag.Float64Var(&s.filmSeconds, "film-seconds", 120, "film: scales the large films, which have 4 MB a second; that of the meshes is twice as long")
+	flag.Float64Var(&s.ladderSeconds, "ladder-seconds", 120, "ladder: length of the film; that of the case speed is 2.5 times as long, that of size at most 42")
 	flag.Float64Var(&s.stretch, "stretch", 1, "film: makes lines and processors so many times slower, for a machine that cannot keep up")
 	flag.StringVar(&s.plot, "plot", "", "film: write an SVG of the case simulated to this file")
 	flag.IntVar(&s.size, "size", 2000, "blobs: MB of the file")
@@ -215,6 +224,9 @@ func usageOf(s settings) error {
 	}
 	if s.filmSeconds < 8 || s.stretch <= 0 {
 		return errors.New("-film-seconds must be at least 8, and -stretch above 0")
+	}
+	if s.ladderSeconds < 2 {
+		return errors.New("-ladder-seconds must be at least 2")
 	}
 	if s.rounds < 1 {
 		return errors.New("-rounds must be at least 1")

@@ -33,7 +33,7 @@ func (r *rig) transcode(ctx context.Context, s settings, from, to string, flags 
 	if err := os.RemoveAll(to); err != nil {
 		return run, err
 	}
-	if !slices.Contains(flags, "--copy") {
+	if !slices.Contains(flags, "--copy") && !slices.Equal(flags, ladderFlags) { // a ladder never copies
 		flags = append([]string{"--copy", "never"}, flags...)
 	}
 	var out, said bytes.Buffer
