@@ -58,7 +58,7 @@ func audioEnds(video []float64, packets int) (ends []int) {
 
 // writeAudio writes the segments of an audio track.
 func (a *archive) writeAudio(t *track, from io.ReaderAt, header mp4.Fragmented, packets []mp4.Packet, ends []int) (err error) {
-	if err := a.addInit(t, "audio", header, 0); err != nil {
+	if err := a.addInit(t, "audio", header); err != nil {
 		return err
 	}
 	next := 0

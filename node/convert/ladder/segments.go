@@ -93,11 +93,23 @@ func clockOf(rungs []*rung) clock {
 	return c
 }
 
+// decodeTime returns when the frame with a number in decoding order is decoded. The first ones are closer together, so that no
+// time is negative. An edit list or negative offsets would do that too, but hls.js ignores the first, and FFmpeg the second.
+func (c clock) decodeTime(frame int) int64 {
+	n := int64(frame)
+	if n <= c.delay {
+		return n * c.frame / (c.delay + 1)
+	}
+	return (n - c.delay) * c.frame
+}
+
 // samples reads a group whose first frame has a number.
 func (c clock) samples(g group, first int) (all []mp4.Sample, err error) {
 	for i, rank := range g.ranks() {
-		s := mp4.Sample{DecodeTime: uint64(int64(first+i) * c.frame), Duration: uint32(c.frame), Flags: hls.OtherFrame}
-		if s.Delay = int32((int64(rank-i) + c.delay) * c.frame); i == 0 {
+		due := c.decodeTime(first + i)
+		s := mp4.Sample{DecodeTime: uint64(due), Duration: uint32(c.decodeTime(first+i+1) - due), Flags: hls.OtherFrame}
+		s.Delay = int32(int64(first+rank)*c.frame - due)
+		if i == 0 {
 			s.Flags = hls.Keyframe
 		}
 		if s.Data, err = readPacket(g.file, g.packets[i]); err != nil {
@@ -133,7 +145,7 @@ func (a *archive) writeRung(r *rung, c clock) (*track, error) {
 	t := &track{name: r.name(), codec: r.header.CodecString(), clock: c.second}
 	t.stream = media.Stream{Width: r.video.Out.Width, Height: r.video.Out.Height, Color: r.video.Color()}
 	t.shownWidth = int(math.Round(float64(r.header.Width) / (1 << 16)))
-	if err := a.addInit(t, "video", r.header, c.delay*c.frame); err != nil {
+	if err := a.addInit(t, "video", r.header); err != nil {
 		return nil, err
 	}
 	var data []byte
@@ -166,8 +178,8 @@ func (a *archive) writeRung(r *rung, c clock) (*track, error) {
 	return t, nil
 }
 
-func (a *archive) addInit(t *track, kind string, header mp4.Fragmented, delay int64) error {
-	data, err := hls.Init(kind, header, t.clock, delay)
+func (a *archive) addInit(t *track, kind string, header mp4.Fragmented) error {
+	data, err := hls.Init(kind, header, t.clock, 0)
 	if err != nil {
 		return unfit(err)
 	}

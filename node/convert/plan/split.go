@@ -90,6 +90,9 @@ func (s Splitter) Split(x media.Index) (Cuts, error) {
 		if c, ok := p.Video.Ceiling(); ok && p.videoSeconds() < 5*float64(c.refill) {
 			cuts.Whole = "The video is too short to split it below a highest bit rate."
 		}
+		if p.Video.isLadder && p.videoSeconds() < 4*keySeconds {
+			cuts.Whole = "The video is too short to split it at the keyframes of a ladder."
+		}
 	}
 	return cuts, nil
 }

@@ -46,6 +46,7 @@ export default {
   'a lower resolution or a shorter part': 'una resolución menor o un fragmento más corto',
   'or a shorter part': 'o un fragmento más corto',
   'The video has no keyframe to split at for %.0f s.': 'El vídeo pasa {1} s sin un fotograma clave por el que dividirlo.',
+  'The video is too short to split it at the keyframes of a ladder.': 'El vídeo es demasiado corto para dividirlo en los fotogramas clave de una escalera.',
   'The video is too short to split it below a highest bit rate.': 'El vídeo es demasiado corto para dividirlo con una tasa de bits máxima.',
   'A graphics card meets a size or a bitrate in one piece.': 'Una tarjeta gráfica alcanza un tamaño o una tasa de bits de una pieza.',
   'A target size or bitrate needs two passes over the whole video.': 'Un tamaño o una tasa de bits objetivo necesitan dos pasadas por todo el vídeo.',
