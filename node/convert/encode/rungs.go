@@ -65,6 +65,8 @@ func gridParams(v plan.Video) string {
 		return ""
 	case v.Codec.Name == spec.SVTAV1.Name:
 		return ":scd=0:irefresh-type=2"
+	case v.FPS < 10: // reordered frames delay the start by two of them
+		return ":scenecut=0:open-gop=0:bframes=0"
 	}
 	return ":scenecut=0:open-gop=0"
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"time"
 
 	"malla/node/hls"
 	"malla/node/media"
@@ -93,22 +94,16 @@ func clockOf(rungs []*rung) clock {
 	return c
 }
 
-// decodeTime returns when the frame with a number in decoding order is decoded. The first ones are closer together, so that no
-// time is negative. An edit list or negative offsets would do that too, but hls.js ignores the first, and FFmpeg the second.
-func (c clock) decodeTime(frame int) int64 {
-	n := int64(frame)
-	if n <= c.delay {
-		return n * c.frame / (c.delay + 1)
-	}
-	return (n - c.delay) * c.frame
-}
+// lead returns how much later than in the film everything is shown. Players take a segment's first decoding time for its
+// time in the playlist, and frames are decoded before they are shown. An edit list or negative offsets would hide that,
+// but hls.js ignores the first, and FFmpeg the second.
+func (c clock) lead() time.Duration { return time.Duration(c.delay*c.frame) * time.Second / time.Duration(c.second) }
 
 // samples reads a group whose first frame has a number.
 func (c clock) samples(g group, first int) (all []mp4.Sample, err error) {
 	for i, rank := range g.ranks() {
-		due := c.decodeTime(first + i)
-		s := mp4.Sample{DecodeTime: uint64(due), Duration: uint32(c.decodeTime(first+i+1) - due), Flags: hls.OtherFrame}
-		s.Delay = int32(int64(first+rank)*c.frame - due)
+		s := mp4.Sample{DecodeTime: uint64(int64(first+i) * c.frame), Duration: uint32(c.frame), Flags: hls.OtherFrame}
+		s.Delay = int32((int64(rank-i) + c.delay) * c.frame)
 		if i == 0 {
 			s.Flags = hls.Keyframe
 		}

@@ -129,7 +129,8 @@ func (l Ladder) Graph() string {
 		return fmt.Sprintf("format=%s,split=%d%s", format, len(outputs), strings.Join(outputs, ""))
 	}
 	if splits[1] != nil {
-		toSDR := fmt.Sprintf("[hdr]scale=%d:%d%s,", l.video.Out.Width, l.video.Out.Height, tonemap.Filter(l.video.Source.Color)+":out_range=tv"+tonemap.Tags+dropLight)
+		colors := tonemap.Filter(l.video.Source.Color) + ":out_range=tv" + tonemap.Tags + dropLight
+		toSDR := fmt.Sprintf("[hdr]scale=%d:%d%s,", l.video.Out.Width, l.video.Out.Height, colors)
 		chains, splits[0] = append(chains, toSDR+split("yuv420p", splits[1])), append(splits[0], "[hdr]")
 	}
 	return strings.Join(append([]string{split(l.video.PixFmt(), splits[0])}, chains...), ";")
