@@ -96,7 +96,7 @@ func TestLadderCheckFindsFaults(t *testing.T) {
 		}},
 		{"9.15", "declares", edit(master, `23\.976`, "24.000")},
 		{"DASH", "no playlist has", edit("manifest.mpd", `startNumber="1"`, `startNumber="0"`)},
-		{"DASH", "starts at", edit("manifest.mpd", `t="0"`, `t="9000"`)},
+		{"DASH", "starts at", edit("manifest.mpd", ` t="\d+"`, ` t="90000"`)},
 		{"poster", "poster.jpg", remove("poster.jpg")},
 		{"poster", "shows", edit("thumbs.vtt", `xywh=\d+,\d+`, "xywh=0,0")},
 	}

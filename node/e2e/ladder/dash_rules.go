@@ -46,7 +46,7 @@ type template struct {
 	} `xml:"SegmentTimeline>S"`
 }
 
-// files returns the initialization section and the segments, without their data.
+// files returns the initialization section and the segments, with the times that their media should have.
 func (r representation) files() (init string, segments []segment) {
 	if r.Template == nil {
 		return "", []segment{{file: r.BaseURL}}
@@ -60,7 +60,7 @@ func (r representation) files() (init string, segments []segment) {
 		at = *cmp.Or(s.Start, &at)
 		for range s.Repeats + 1 {
 			scale := cmp.Or(t.Timescale, 1)
-			segments = append(segments, segment{file: name(t.Media), start: (at - t.Offset) / scale, seconds: s.Length / scale})
+			segments = append(segments, segment{file: name(t.Media), start: at / scale, seconds: s.Length / scale})
 			at += s.Length
 		}
 	}
@@ -113,6 +113,8 @@ func (in *inspection) sameRepresentation(r representation, segments []segment, h
 	in.require(r.Width == hls.Width && r.Height == hls.Height, "%s has %dx%d in DASH", hls.name, r.Width, r.Height)
 	in.require(near(pixelAspect(r.Aspect), pixelAspect(hls.Aspect), 0.02), "%s has pixels of %s, but of %q in DASH", hls.name, hls.Aspect, r.Aspect)
 	in.require(near(r.Bandwidth, hls.peak(), hls.peak()/10), "%s has a peak of %.0f b/s, but %.0f in DASH", hls.name, hls.peak(), r.Bandwidth)
+	zero := r.Template.Offset / cmp.Or(r.Template.Timescale, 1)
+	in.require(near(zero, in.rungs[0].packets[0].Time, rounding), "DASH plays %s from %.3f s, which is not the first frame", hls.name, zero)
 	for i, s := range segments {
 		start := hls.packetsOf(i)[0].Time
 		in.require(near(s.start, start, hls.step()+rounding), "%s starts at %.3f s, but at %.3f in DASH", s.file, start, s.start)
