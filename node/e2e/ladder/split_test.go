@@ -21,7 +21,8 @@ const slowRungs = `{"ladder": "216p,144p", "preset": "veryslow"}`
 // threeNodes starts a mesh. Each node has a hold for its segments.
 func threeNodes(t *testing.T) (*nodetest.Mesh, []*e2e.TaskHold) {
 	holds := []*e2e.TaskHold{e2e.NewTaskHold("segment"), e2e.NewTaskHold("segment"), e2e.NewTaskHold("segment")}
-	tools := ffmpegtest.FastSegments(t, "superfast", "") // the fastest with B-frames
+	// That is the fastest preset with B-frames. SVT-AV1 has numbers instead.
+	tools := ffmpegtest.FastSegments(t, "superfast", `[[ $* != *libsvtav1* ]] || exec "$real" "$@"`)
 	return nodetest.New(t, 3, func(i int, cfg *node.Config) {
 		cfg.Slots, cfg.Logger, cfg.Timing.LooksRest = 1, holds[i].Logger(), time.Hour
 		cfg.FFmpeg = tools
@@ -58,7 +59,7 @@ func TestLadderKeepsTheRulesWhenSplit(t *testing.T) {
 		"late audio":            {lasting(31, lateAudio), slowRungs},
 		"four minutes":          {lasting(240, ladder.Bilingual), slowRungs},
 		"HEVC":                  {lasting(31, ladder.Bilingual), `{"ladder": "216p,144p", "video_codec": "hevc", "preset": "slow"}`},
-		"AV1":                   {lasting(61, ladder.Bilingual), `{"ladder": "216p,144p", "video_codec": "av1"}`},
+		"AV1":                   {lasting(31, ladder.Bilingual), `{"ladder": "216p,144p", "video_codec": "av1"}`},
 		"VP9":                   {lasting(61, ladder.Bilingual), `{"ladder": "216p,144p", "video_codec": "vp9"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
