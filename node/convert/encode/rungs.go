@@ -58,17 +58,16 @@ func wholeRungArgs(a attempt) []string {
 // steadyArgs repeat a first frame that comes late, so that the video begins at 0.
 var steadyArgs = []string{ffmpeg.FPSModeFlag, "cfr"}
 
-// gridParams returns the parameters that leave a ladder's encoder no choice of keyframes. They begin with a colon.
+// gridParams returns the parameters that leave a ladder's encoder no choice of keyframes. They begin with a colon. They also keep
+// frames from being reordered by more than one, because FFmpeg's players show the fragments of a ladder that much too late.
 func gridParams(v plan.Video) string {
 	switch {
 	case !v.IsLadder():
 		return ""
 	case v.Codec.Name == spec.SVTAV1.Name:
 		return ":scd=0:irefresh-type=2"
-	case v.FPS < 10: // reordered frames delay the start by two of them
-		return ":scenecut=0:open-gop=0:bframes=0"
 	}
-	return ":scenecut=0:open-gop=0"
+	return ":scenecut=0:open-gop=0:b-pyramid=0"
 }
 
 func (a attempt) removeRungs() {

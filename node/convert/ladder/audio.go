@@ -3,9 +3,9 @@ package ladder
 import (
 	"io"
 	"math"
-	"time"
 
 	"malla/node/hls"
+	"malla/node/media"
 	"malla/node/media/mp4"
 )
 
@@ -19,13 +19,15 @@ const (
 // silence is a packet of such audio without sound.
 var silence = []byte{0x21, 0x10, 0x04, 0x60, 0x8c, 0x1c}
 
+var packetBase = media.Rational{Num: packetSamples, Den: sampleRate}
+
 func packetAt(seconds float64) int { return int(math.Round(seconds * sampleRate / packetSamples)) }
 
-// steadyPackets returns the packets of a track from the time 0, later by lead. Players stop at a gap, so each is filled with
+// steadyPackets returns the packets of a track from the time 0, without gaps. Players stop at a gap, so each is filled with
 // zero packets, which stand for silence.
-func steadyPackets(t mp4.Track, lead time.Duration) (all []mp4.Packet) {
+func steadyPackets(t mp4.Track) (all []mp4.Packet) {
 	for _, p := range t.Packets {
-		early := packetAt(float64(p.PTS)*t.TimeBase.Float()+lead.Seconds()) - len(all)
+		early := int(media.Rescale(p.PTS, t.TimeBase, packetBase)) - len(all)
 		if len(all) > 0 && early >= -1 && early <= 1 { // only rounding
 			early = 0
 		}

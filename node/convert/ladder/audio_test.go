@@ -24,7 +24,7 @@ func TestAudioBeginsAtZeroWithoutGaps(t *testing.T) {
 			track.Packets = append(track.Packets, mp4.Packet{PTS: at, Size: int32(i + 1)})
 		}
 		var got []int32
-		for _, p := range steadyPackets(track, 0) {
+		for _, p := range steadyPackets(track) {
 			got = append(got, p.Size)
 		}
 		if fmt.Sprint(got) != c.want {

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
@@ -81,7 +80,7 @@ func (p Packer) write(ctx context.Context, a *archive, film Film) error {
 		return err
 	}
 
-	c, l := clockOf(rungs), &listing{rate: film.Video.TimeBase(media.Index{}).Inverse()}
+	c, l := clockOf(film.Video), &listing{rate: film.Video.TimeBase(media.Index{}).Inverse()}
 	for _, r := range rungs {
 		t, err := a.writeRung(r, c)
 		if err != nil {
@@ -89,10 +88,10 @@ func (p Packer) write(ctx context.Context, a *archive, film Film) error {
 		}
 		l.rungs = append(l.rungs, t)
 	}
-	if l.audio, err = a.writeAudioTracks(top, film.Info, l.rungs[0].ends(), c.lead()); err != nil {
+	if l.audio, err = a.writeAudioTracks(top, film.Info, l.rungs[0].ends()); err != nil {
 		return err
 	}
-	if l.subtitles, err = p.writeSubtitles(ctx, a, film, c.lead()); err != nil {
+	if l.subtitles, err = p.writeSubtitles(ctx, a, film); err != nil {
 		return err
 	}
 	pictures, err := p.pictures(ctx, film, rungs, c)
@@ -103,7 +102,7 @@ func (p Packer) write(ctx context.Context, a *archive, film Film) error {
 }
 
 // writeAudioTracks writes the audio tracks of a file, all with the same segments. video has the ends of the video's segments.
-func (a *archive) writeAudioTracks(f File, info media.Info, video []float64, lead time.Duration) (all []*track, err error) {
+func (a *archive) writeAudioTracks(f File, info media.Info, video []float64) (all []*track, err error) {
 	tracks, err := mp4.ReadTracks(f, f.Size())
 	streams := slices.DeleteFunc(slices.Clone(info.Streams), func(s media.Stream) bool { return s.Type != "audio" })
 	isOther := func(s media.Stream) bool { return s.Channels != 2 || s.SampleRate != sampleRate }
@@ -113,7 +112,7 @@ func (a *archive) writeAudioTracks(f File, info media.Info, video []float64, lea
 	longest := 0
 	for i := range tracks[1:] {
 		t := &tracks[1+i]
-		t.Packets = steadyPackets(*t, lead)
+		t.Packets = steadyPackets(*t)
 		longest = max(longest, len(t.Packets))
 	}
 	for i, from := range tracks[1:] {
@@ -126,8 +125,8 @@ func (a *archive) writeAudioTracks(f File, info media.Info, video []float64, lea
 	return all, nil
 }
 
-// writeSubtitles writes the subtitle tracks of a film, later by lead.
-func (p Packer) writeSubtitles(ctx context.Context, a *archive, film Film, lead time.Duration) (all []*track, err error) {
+// writeSubtitles writes the subtitle tracks of a film.
+func (p Packer) writeSubtitles(ctx context.Context, a *archive, film Film) (all []*track, err error) {
 	streams := slices.DeleteFunc(slices.Clone(film.Info.Streams), func(s media.Stream) bool { return !s.IsText() })
 	if len(streams) == 0 {
 		return nil, nil
@@ -142,11 +141,7 @@ func (p Packer) writeSubtitles(ctx context.Context, a *archive, film Film, lead 
 	}
 	for i, s := range streams {
 		t := &track{name: fmt.Sprint("subtitles-", i+1), stream: s}
-		cues := subtitles.CuesOf(texts[s.Index])
-		for n, c := range cues {
-			cues[n].From, cues[n].To = c.From+lead, c.To+lead
-		}
-		if err := a.add(t.name+"/"+captionsName, hls.WebVTT(cues)); err != nil {
+		if err := a.add(t.name+"/"+captionsName, hls.WebVTT(subtitles.CuesOf(texts[s.Index]))); err != nil {
 			return nil, err
 		}
 		all = append(all, t)

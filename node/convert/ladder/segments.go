@@ -5,8 +5,8 @@ import (
 	"io"
 	"math"
 	"slices"
-	"time"
 
+	"malla/node/convert/plan"
 	"malla/node/hls"
 	"malla/node/media"
 	"malla/node/media/mp4"
@@ -74,36 +74,21 @@ func (t *track) peak(spans []span) (most int) {
 }
 
 // A clock counts the frames of a ladder's video in ticks.
-type clock struct {
-	second, frame int64
-	delay         int64 // frames by which one is decoded before it is shown, at most
-}
+type clock struct{ second, frame int64 }
 
-func clockOf(rungs []*rung) clock {
+func clockOf(v plan.Video) clock {
 	const leastTicks = 10_000
-	base := rungs[0].video.TimeBase(media.Index{})
+	base := v.TimeBase(media.Index{})
 	finer := (leastTicks + base.Den - 1) / base.Den
-	c := clock{second: base.Den * finer, frame: base.Num * finer}
-	for _, r := range rungs {
-		for _, g := range r.groups {
-			for i, rank := range g.ranks() {
-				c.delay = max(c.delay, int64(i-rank))
-			}
-		}
-	}
-	return c
+	return clock{second: base.Den * finer, frame: base.Num * finer}
 }
 
-// lead returns how much later than in the film everything is shown. Players take a segment's first decoding time for its
-// time in the playlist, and frames are decoded before they are shown. An edit list or negative offsets would hide that,
-// but hls.js ignores the first, and FFmpeg the second.
-func (c clock) lead() time.Duration { return time.Duration(c.delay*c.frame) * time.Second / time.Duration(c.second) }
-
-// samples reads a group whose first frame has a number.
+// samples reads a group whose first frame has a number. Its keyframe is shown when it is decoded, because players take that
+// time for the one in the playlist. So reordered frames have negative delays, as in CMAF.
 func (c clock) samples(g group, first int) (all []mp4.Sample, err error) {
 	for i, rank := range g.ranks() {
 		s := mp4.Sample{DecodeTime: uint64(int64(first+i) * c.frame), Duration: uint32(c.frame), Flags: hls.OtherFrame}
-		s.Delay = int32((int64(rank-i) + c.delay) * c.frame)
+		s.Delay = int32(int64(rank-i) * c.frame)
 		if i == 0 {
 			s.Flags = hls.Keyframe
 		}

@@ -123,8 +123,7 @@ func (p ladderPlayer) switchRungAndLanguage() {
 func (p ladderPlayer) seekAndEnd() {
 	p.run(`player.rung(216)`)
 	p.seek(15, 216) // which it has not loaded
-	// While it is paused, hls.js takes Chromium's rounding to microseconds for a missing end, and replaces the segment.
-	p.run(`video.playbackRate = 0.1; video.play(); player.rung(144); player.buffer(60)`)
+	p.run(`player.rung(144); player.buffer(60)`)
 	p.until("the low rung follows the high one without a gap", `[...Array(video.buffered.length).keys()].some((i) =>
 		video.buffered.start(i) < 15 && video.buffered.end(i) > 19.9)`)
 	p.seek(17.5, 216)

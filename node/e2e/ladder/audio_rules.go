@@ -54,6 +54,9 @@ func (in *inspection) gaplessAudio() {
 }
 
 func (in *inspection) audioSync() {
+	for _, r := range in.rungs {
+		in.require(r.late <= r.step()+rounding, "FFmpeg shows %s %.0f ms late, which is more than a frame", r.name, 1000*r.late)
+	}
 	for _, a := range in.audio {
 		track := in.trackOf(a)
 		if track < 0 {

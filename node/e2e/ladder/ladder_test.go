@@ -2,17 +2,21 @@
 package ladder_test
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"malla/httpapi"
 	"malla/node/e2e"
 	"malla/node/e2e/ladder"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 	"malla/node/nodetest/suite"
@@ -138,4 +142,32 @@ func TestLadderKeepsTheRulesInOtherCodecs(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestLadderThatKeepsHDRHasSDRRungsToo(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	film := hdr
+	film.Seconds = 3
+	dir, _ := onOneNode(t, film, `{"ladder": "216p,144p", "preset": "ultrafast", "video_codec": "hevc", "hdr": "keep"}`)
+	if got, want := variants(t, dir, "VIDEO-RANGE"), []string{"PQ", "PQ", "SDR", "SDR"}; !slices.Equal(got, want) {
+		t.Errorf("got the ranges %v, want %v", got, want)
+	}
+	for rung, want := range map[string]string{"144p-hdr": "yuv420p10le,smpte2084", "144p": "yuv420p,bt709"} {
+		got, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-of", "csv=p=0", "-show_entries", "stream=pix_fmt,color_transfer",
+			filepath.Join(dir, rung, "index.m3u8")).Output()
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("%s: got %q and %v, want %s", rung, got, err, want)
+		}
+	}
+
+	master := filepath.Join(dir, "master.m3u8")
+	text := regexp.MustCompile(`(?m)^.*VIDEO-RANGE=PQ.*\n(\d+p-hdr/.*\n)?`).ReplaceAll(mediatest.Read(t, master), nil)
+	manifest := filepath.Join(dir, "manifest.mpd")
+	sets := regexp.MustCompile(`(?s)<AdaptationSet id="2".*?</AdaptationSet>`).ReplaceAll(mediatest.Read(t, manifest), nil)
+	if err := errors.Join(os.WriteFile(master, text, 0o600), os.WriteFile(manifest, sets, 0o600),
+		os.RemoveAll(filepath.Join(dir, "216p-hdr")), os.RemoveAll(filepath.Join(dir, "144p-hdr"))); err != nil {
+		t.Fatal(err)
+	}
+	wantRulesKept(t, dir, film) // for the rungs in SDR
 }

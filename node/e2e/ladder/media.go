@@ -19,6 +19,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mp4"
 )
 
 // A stream is what FFmpeg finds in an initialization section with its segments.
@@ -37,7 +38,9 @@ type stream struct {
 	Primaries  string `json:"color_primaries"`
 	Channels   int    `json:"channels"`
 	SampleRate int    `json:"sample_rate,string"`
+	TimeBase   string `json:"time_base"`
 
+	late       float64  // seconds that FFmpeg has added to all times; see [stream.undoShift]
 	packets    []packet // by time
 	frames     []frame
 	beeps      []beep
@@ -93,11 +96,26 @@ func measure(t testing.TB, data []byte, options ...string) (*stream, error) {
 	input := slices.Concat([]string{"-hide_banner", "-nostats", "-v", "level+info", "-threads", "1", "-copyts"}, options, []string{"-i", path})
 	if s.Type == "video" {
 		s.watch(t, input)
+		s.undoShift(data)
 	} else {
 		s.listen(t, input)
 	}
 	measured.Store(key, s)
 	return s, nil
+}
+
+// undoShift gives packets and frames the times that the file and browsers have for them. FFmpeg adds the most negative composition offset.
+func (s *stream) undoShift(data []byte) {
+	fragments, _ := mp4.ParseFragmented(data)
+	for _, sample := range fragments.Samples {
+		s.late = max(s.late, -float64(sample.Delay)/number(strings.TrimPrefix(s.TimeBase, "1/")))
+	}
+	for i := range s.packets {
+		s.packets[i].Time -= s.late
+	}
+	for i := range s.frames {
+		s.frames[i].time -= s.late
+	}
 }
 
 func probe(ctx context.Context, path string) (*stream, error) {

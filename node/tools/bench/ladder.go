@@ -113,7 +113,7 @@ func (b *ladderBench) ffmpegLadder(ctx context.Context, film string, rungs []run
 		options += fmt.Sprintf(" -rc_init_occupancy:v:%d %s*500", i, r.x264["vbv_bufsize"]) // half full, which x264 does not record
 		variants += fmt.Sprintf(" v:%d,agroup:audio", i)
 	}
-	options += " -c:v libx264 -preset medium -sc_threshold 0 -map 0:a:0 -c:a aac -b:a 128k -ac 2 -ar 48000" +
+	options += " -c:v libx264 -preset medium -sc_threshold 0 -b-pyramid none -map 0:a:0 -c:a aac -b:a 128k -ac 2 -ar 48000" +
 		" -f hls -hls_time 6 -hls_playlist_type vod -hls_segment_type fmp4 -master_pl_name master.m3u8"
 	cmd := exec.CommandContext(ctx, "ffmpeg", slices.Concat([]string{"-nostdin", "-v", "error", "-i", film, "-filter_complex", split + scales},
 		strings.Fields(options), []string{"-var_stream_map", variants, filepath.Join(folder, "%v", "index.m3u8")})...)
@@ -214,7 +214,7 @@ func (r *rung) readSegments() error {
 // sameSettings compares the sizes of two rungs, and the settings that decide about time and quality.
 func sameSettings(a, b rung) bool {
 	differs := func(name string) bool { return a.x264[name] != b.x264[name] }
-	decisive := strings.Fields("crf keyint vbv_maxrate vbv_bufsize ref subme me trellis bframes rc_lookahead")
+	decisive := strings.Fields("crf keyint vbv_maxrate vbv_bufsize ref subme me trellis bframes b_pyramid rc_lookahead")
 	return a.width == b.width && a.height == b.height && !slices.ContainsFunc(decisive, differs)
 }
 
