@@ -162,8 +162,8 @@ func cues(seen Decoded, duration float64) string {
 	size := seen.Thumbs[0].Rect.Size()
 	for i := range seen.Thumbs {
 		from, to := float64(i)*seen.Every, float64(i+1)*seen.Every
-		if i == len(seen.Thumbs)-1 {
-			to = max(to, duration)
+		if i == len(seen.Thumbs)-1 && duration > from {
+			to = duration
 		}
 		at := place(i, size)
 		fmt.Fprintf(&b, "\n%s --> %s\nthumbs-%d.jpg#xywh=%d,%d,%d,%d\n", vttTimestamp(from),

@@ -28,8 +28,8 @@ func (v Video) Ceiling() (c Ceiling, ok bool) {
 	if v.inScenes {
 		c.refill = 5
 	}
-	if v.isLadder { // it declares the peak that it has, so only the usual fill of the buffer matters
-		c.Start, c.refill = c.Buffer/2, 0
+	if v.isLadder { // it declares the peak that it has, so its segments need leave no bits for the next
+		c.refill = 0
 	}
 	return c, c.Rate != 0
 }

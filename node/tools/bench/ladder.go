@@ -110,7 +110,6 @@ func (b *ladderBench) ffmpegLadder(ctx context.Context, film string, rungs []run
 		scales += fmt.Sprintf(";[full%d]scale=%d:%d[rung%[1]d]", i, r.width, r.height)
 		options += fmt.Sprintf(" -map [rung%d] -crf:v:%[1]d %s -g:v:%[1]d %[3]s -maxrate:v:%[1]d %[4]sk -bufsize:v:%[1]d %[5]sk",
 			i, r.x264["crf"], r.x264["keyint"], r.x264["vbv_maxrate"], r.x264["vbv_bufsize"])
-		options += fmt.Sprintf(" -rc_init_occupancy:v:%d %s*500", i, r.x264["vbv_bufsize"]) // half full, which x264 does not record
 		variants += fmt.Sprintf(" v:%d,agroup:audio", i)
 	}
 	options += " -c:v libx264 -preset medium -sc_threshold 0 -b-pyramid none -map 0:a:0 -c:a aac -b:a 128k -ac 2 -ar 48000" +
