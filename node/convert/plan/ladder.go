@@ -83,13 +83,18 @@ func (l Ladder) candidates() []spec.Rung {
 // efficiency is the share of H.264's bits that a codec needs.
 var efficiency = map[string]float64{spec.X265.ID: 0.7, spec.VP9.ID: 0.7, spec.AnyAV1: 0.6}
 
-// unsampled returns a rung whose limit is about a quarter above the average in Apple's example ladder.
-func (l Ladder) unsampled(height int) spec.Rung {
-	const fullHDRate, fullHD, usualFPS = 9_750_000, 1920 * 1080, 30
+// budget returns the highest mean bit rate of a rung. It is about that of Apple's example ladder.
+func (l Ladder) budget(height int) float64 {
+	const fullHDRate, fullHD, usualFPS = 7_800_000, 1920 * 1080, 30
 	f := fitted(l.video.Out, height)
-	rate := fullHDRate * math.Pow(float64(f.Width*f.Height)/fullHD, 0.9) * math.Sqrt(max(1, f.FPS/usualFPS))
-	rate = max(rate*cmp.Or(efficiency[l.video.Codec.ID], 1), 2*spec.LeastVideoRate)
-	return spec.Rung{Height: height, MaxBitrate: min(wholeKilobits(rate), cmp.Or(l.video.MaxBitrate, spec.MostVideoRate))}
+	rate := fullHDRate * math.Pow(float64(f.Width*f.Height)/fullHD, 0.95) * math.Sqrt(max(1, f.FPS/usualFPS))
+	return max(rate*cmp.Or(efficiency[l.video.Codec.ID], 1), spec.LeastVideoRate)
+}
+
+// unsampled returns a rung that may reach twice its budget.
+func (l Ladder) unsampled(height int) spec.Rung {
+	limit := min(wholeKilobits(2*l.budget(height)), cmp.Or(l.video.MaxBitrate, spec.MostVideoRate))
+	return spec.Rung{Height: height, MaxBitrate: limit, CRF: l.video.CRF}
 }
 
 func wholeKilobits(rate float64) int { return 1000 * int(math.Round(rate/1000)) }
@@ -98,7 +103,7 @@ func wholeKilobits(rate float64) int { return 1000 * int(math.Round(rate/1000)) 
 func (l Ladder) Videos() (all []Video) {
 	for _, rung := range l.video.Rungs {
 		v := l.video
-		v.MaxBitrate, v.Rungs = rung.MaxBitrate, []spec.Rung{rung}
+		v.MaxBitrate, v.CRF, v.Rungs = rung.MaxBitrate, rung.CRF, []spec.Rung{rung}
 		if rung.Height != l.video.Rungs[0].Height {
 			v.Out = fitted(v.Out, rung.Height)
 		}
@@ -152,8 +157,8 @@ type RungSample struct {
 }
 
 const (
-	limitOverMean = 1.6     // so that a segment, which can also empty the buffer, stays below twice the average
-	leastLimit    = 0.25    // share of the unsampled limit that a rung keeps, for motion that the samples have missed
+	limitOverMean = 1.7     // so that a segment, which can also empty the buffer, stays below twice the average
+	leastLimit    = 0.15    // share of the unsampled limit that a rung keeps, for motion that the samples have missed
 	rungStep      = 1.5     // least factor between the bit rates of neighbours
 	anyLine       = 250_000 // bits/s below which a lower rung helps nobody, since the audio stays the same
 )
@@ -162,10 +167,14 @@ const (
 // least one more, each in HDR and in SDR if the ladder has both.
 func (l Ladder) Choose(samples []RungSample) []spec.Rung {
 	all := l.video.Rungs
+	scale := 8 * l.video.rate()
+	if l.video.samplesFaster() {
+		scale *= slowerIsLarger
+	}
 	rates := make([][]float64, len(all)) // bits/s of each rung in each sample
 	for _, s := range samples {
 		for i := 0; i < len(all) && s.Frames > 0 && len(s.Bytes) == len(all); i++ {
-			rates[i] = append(rates[i], 8*float64(s.Bytes[i])*l.video.rate()/float64(s.Frames))
+			rates[i] = append(rates[i], scale*float64(s.Bytes[i])/float64(s.Frames))
 		}
 	}
 	if rates[0] == nil {
@@ -180,6 +189,7 @@ func (l Ladder) Choose(samples []RungSample) []spec.Rung {
 func (l Ladder) chooseAmong(rungs []spec.Rung, rates [][]float64) (chosen []spec.Rung) {
 	above := math.Inf(1) // bits/s of the last chosen rung
 	for i, rung := range rungs {
+		rung.CRF = l.withinBudget(rung, rates[i])
 		limit := limitFor(rates[i], float64(rung.MaxBitrate))
 		mean := meanBelow(rates[i], limit)
 		isUseful := mean*rungStep <= above && above > anyLine
@@ -190,6 +200,18 @@ func (l Ladder) chooseAmong(rungs []spec.Rung, rates [][]float64) (chosen []spec
 		}
 	}
 	return chosen
+}
+
+// withinBudget returns the CRF at which a rung keeps its budget, unless the user has chosen one. It changes the rates to those at that CRF.
+func (l Ladder) withinBudget(rung spec.Rung, rates []float64) float64 {
+	scale, excess := l.video.crfScale(), meanBelow(rates, math.Inf(1))/l.budget(rung.Height)
+	if excess <= 1 || l.video.fixesCRF {
+		return rung.CRF
+	}
+	for i := range rates {
+		rates[i] /= excess
+	}
+	return scale.nearest(rung.CRF + scale.halving*math.Log2(excess))
 }
 
 // limitFor returns the highest limit up to most that is limitOverMean times the mean which it leaves.
@@ -211,16 +233,20 @@ func meanBelow(rates []float64, limit float64) (mean float64) {
 // WithRungs returns the plan for the rungs that [Ladder.Choose] has returned.
 func (p Plan) WithRungs(rungs []spec.Rung) Plan {
 	r := p.Request
-	r.Video.Rungs = rungs
+	r.Video.Rungs, r.Video.CRF = rungs, rungs[0].CRF
 	return p.With(r)
 }
 
-// ForRungSamples returns the plan that encodes the samples of a ladder. A fast preset predicts the sizes well enough.
+// Samples have at least this preset. Slower ones take so many times more bits for a CRF.
+const samplePreset, slowerIsLarger = "veryfast", 1.12
+
+func (v Video) samplesFaster() bool { return v.Speed() > slices.Index(spec.Presets, samplePreset) }
+
+// ForRungSamples returns the plan that encodes the samples of a ladder.
 func (p Plan) ForRungSamples() Plan {
-	const fast = "veryfast"
 	r := p.Request
-	if r.Video.Speed() > slices.Index(spec.Presets, fast) {
-		r.Video.Preset = fast
+	if p.Video.samplesFaster() {
+		r.Video.Preset = samplePreset
 	}
 	return p.With(r)
 }

@@ -44,7 +44,7 @@ func (v Video) exactRate() float64 { return v.TimeBase(media.Index{}).Inverse().
 
 // withLadder completes the video of a ladder.
 func withLadder(p Plan, v Video) Video {
-	v.isLadder, v.BitDepth = true, 8
+	v.isLadder, v.fixesCRF, v.BitDepth = true, p.Options.CRF != nil, 8
 	if v.KeepsHDR() {
 		v.BitDepth = 10
 	}
@@ -81,7 +81,7 @@ func (s Splitter) cutOnGrid(from int, wish, each float64) (best int) {
 
 // rungSampler returns the sampler for a ladder. Each sample has one keyframe, and nearly all frames until the next.
 func rungSampler(p Plan) Sampler {
-	const length, spacing, fewest = 0.97 * keySeconds, 30, 3
+	const length, spacing, fewest = 0.97 * keySeconds, 40, 4
 	seconds := p.videoSeconds()
 	count := min(max(fewest, math.Floor(seconds/spacing)), maxSamples, max(1, math.Floor(seconds/(2*keySeconds))))
 	return Sampler{plan: p, count: count, share: min(max(length/seconds, MinSegmentFrames/p.frames()), 1/count)}

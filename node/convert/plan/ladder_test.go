@@ -83,23 +83,27 @@ func samplesAt(rates ...[]int64) (all []RungSample) {
 }
 
 func TestLadderSamplesChooseRungsAndLimits(t *testing.T) {
-	usual := []int64{4000, 2000, 1400, 700, 350}
+	const unsampled = "1080:18:15600 720:18:7220 540:18:4180 360:18:1935 240:18:894"
+	usual, grain := []int64{4000, 2000, 1400, 700, 350}, []int64{15600, 5000, 2500, 900, 400}
 	for name, c := range map[string]struct {
-		listed  string
+		o       spec.Options
 		samples []RungSample
-		want    string
+		want    string // height:CRF:limit in kb/s
 	}{
-		"none":          {"", nil, "1080:9750 720:4699 540:2800 360:1350 240:650"},
-		"of other jobs": {"", samplesAt([]int64{1, 2}), "1080:9750 720:4699 540:2800 360:1350 240:650"},
-		"usual":         {"", samplesAt(usual, usual), "1080:6400 720:3200 360:1120 240:560"},
-		"grain":         {"", samplesAt([]int64{30000, 9000, 4000, 1500, 700}), "1080:9750 720:4699 540:2800 360:1350 240:650"},
-		"slides":        {"", samplesAt([]int64{120, 70, 50, 30, 20}), "1080:2438 240:163"},
-		"listed":        {"1080p,720p,360p", samplesAt([]int64{120, 110, 100}), "1080:2438 720:1175 360:338"},
+		"none":          {spec.Options{}, nil, unsampled},
+		"of other jobs": {spec.Options{}, samplesAt([]int64{1, 2}), unsampled},
+		"usual":         {spec.Options{}, samplesAt(usual, usual), "1080:18:6800 720:18:3400 360:18:1190 240:18:595"},
+		"grain":         {spec.Options{}, samplesAt(grain), "1080:23.5:13260 720:20.6:6137 540:19.4:3553 360:18:1530 240:18:680"},
+		"chosen CRF":    {spec.Options{CRF: new(17)}, samplesAt(grain), "1080:17:15600 720:17:7220 540:17:4180 360:17:1530 240:17:680"},
+		"highest rate":  {spec.Options{MaxBitrate: 3e6}, samplesAt(usual), "1080:18:3000 720:18:3000 360:18:1190 240:18:595"},
+		"slides":        {spec.Options{}, samplesAt([]int64{120, 70, 50, 30, 20}), "1080:18:2340 240:18:134"},
+		"listed":        {spec.Options{Ladder: "1080p,720p,360p"}, samplesAt([]int64{120, 110, 100}), "1080:18:2340 720:18:1083 360:18:290"},
 	} {
-		p := ladderOf(media.Stream{Width: 1920, Height: 1080, FPS: 25}, spec.Options{Ladder: c.listed})
+		c.o.Preset = "veryfast"
+		p := ladderOf(media.Stream{Width: 1920, Height: 1080, FPS: 25}, c.o)
 		var got []string
 		for _, v := range p.WithRungs(p.Video.Ladder().Choose(c.samples)).Video.Ladder().Videos() {
-			got = append(got, fmt.Sprintf("%d:%.0f", v.Out.Height, float64(v.MaxBitrate)/1000))
+			got = append(got, fmt.Sprintf("%d:%g:%.0f", v.Out.Height, v.CRF, float64(v.MaxBitrate)/1000))
 		}
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: got %v, want %s", name, got, c.want)

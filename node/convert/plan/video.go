@@ -23,6 +23,7 @@ type Video struct {
 	dropsCaptions   bool
 	keepsDepth      bool // see [spec.Request.Preserve]
 	copied          bool
+	fixesCRF        bool // the user has chosen it
 	isLadder        bool
 	early           float64 // see [offGrid]
 	firstFrame      float64 // seconds at which the video's first frame would enter the filters

@@ -151,7 +151,7 @@ func (f Format) options(codec VideoCodec, given []Option) []Option {
 		}
 	}
 	if f.IsLadder() {
-		return forLadder(list)
+		return forLadder(codec, list)
 	}
 	return list
 }

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,9 +13,10 @@ import (
 
 // A Rung is one quality of a ladder.
 type Rung struct {
-	Height     int  `json:"height"`                // of the 16:9 frame that holds it, upright or not
-	MaxBitrate int  `json:"max_bitrate"`           // bits/s
-	ToneMapped bool `json:"tone_mapped,omitempty"` // it is in SDR, beside rungs that keep HDR
+	Height     int     `json:"height"`      // of the 16:9 frame that holds it, upright or not
+	MaxBitrate int     `json:"max_bitrate"` // bits/s
+	CRF        float64 `json:"crf"`
+	ToneMapped bool    `json:"tone_mapped,omitempty"` // it is in SDR, beside rungs that keep HDR
 }
 
 // Limits of a ladder.
@@ -32,12 +34,17 @@ func (f Format) IsLadder() bool { return f.Name == media.LadderFormat }
 var ladderOptions = strings.Fields(`video_codec ladder crf preset max_bitrate tune film_grain crop fps max_fps scan_type denoise hdr
 	audio_bitrate loudness audio_languages subtitle_languages subtitle drop_tracks burn_subtitles from to copy`)
 
-// forLadder returns those of some options that a ladder takes.
-func forLadder(all []Option) (list []Option) {
+// ladderCRFs are the defaults of a ladder by codec, where they differ. With them, its highest rung is as good as Apple's example.
+var ladderCRFs = map[string]string{"h264": "18", "hevc": "20"}
+
+// forLadder returns those of some options that a ladder in a codec takes.
+func forLadder(codec VideoCodec, all []Option) (list []Option) {
 	for _, o := range all {
 		switch o.Name {
 		case "fps", "max_fps":
 			o.Max = MaxLadderFPS
+		case "crf":
+			o.Default = cmp.Or(ladderCRFs[codec.ID], o.Default)
 		case "copy":
 			o.Default, o.Values = CopyNever, []string{CopyNever}
 		}
@@ -93,7 +100,8 @@ func (v VideoSettings) ListedHeights() (heights []int) {
 // checkRungs validates rungs that another machine has chosen.
 func checkRungs(f Format, rungs []Rung) error {
 	isInvalid := func(r Rung) bool {
-		return r.Height < 1 || r.Height > tallestRung || r.MaxBitrate < 1 || r.MaxBitrate > MostVideoRate
+		hasSize, hasRate := r.Height >= 1 && r.Height <= tallestRung, r.MaxBitrate >= 1 && r.MaxBitrate <= MostVideoRate
+		return !hasSize || !hasRate || r.CRF < 0 || r.CRF > worstCRF
 	}
 	if len(rungs) > MaxRungs || slices.ContainsFunc(rungs, isInvalid) || len(rungs) > 0 && !f.IsLadder() {
 		return errors.New("the rungs are not valid")

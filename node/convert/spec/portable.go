@@ -31,9 +31,10 @@ func (r Request) Portable() (Portable, error) {
 		r.Options.PerScene == On && !v.PerScene, r.ChosenEncoder(), v.Rungs}, err
 }
 
+const worstCRF = 63
+
 // Request is the inverse of [Request.Portable].
 func (p Portable) Request() (Request, error) {
-	const worstCRF = 63
 	r, err := NewRequest(p.Format, p.Options)
 	if err != nil {
 		return r, err
