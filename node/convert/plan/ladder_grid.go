@@ -81,8 +81,8 @@ func (s Splitter) cutOnGrid(from int, wish, each float64) (best int) {
 
 // rungSampler returns the sampler for a ladder. Each sample has one keyframe, and nearly all frames until the next.
 func rungSampler(p Plan) Sampler {
-	const length, spacing, fewest = 0.97 * keySeconds, 40, 4
+	const length, spacing = 0.97 * keySeconds, 60 // seconds
 	seconds := p.videoSeconds()
-	count := min(max(fewest, math.Floor(seconds/spacing)), maxSamples, max(1, math.Floor(seconds/(2*keySeconds))))
+	count := min(minSamples*math.Ceil(seconds/spacing/minSamples), maxSamples, max(1, math.Floor(seconds/(2*keySeconds))))
 	return Sampler{plan: p, count: count, share: min(max(length/seconds, MinSegmentFrames/p.frames()), 1/count)}
 }

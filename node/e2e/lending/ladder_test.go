@@ -20,7 +20,8 @@ import (
 func TestLendingMakesAllRungsOfALadder(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	film := mediatest.Read(t, ffmpegtest.Make(t, "film.mkv", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=10", "-preset", "ultrafast", "-g", "50"))
+	const pictures = "testsrc2=size=320x180:rate=25:duration=10"
+	film := mediatest.Read(t, ffmpegtest.Make(t, "film.mkv", "-f", "lavfi", "-i", pictures, "-preset", "ultrafast", "-g", "50"))
 	tools := ffmpegtest.FastSegments(t, "ultrafast", "")
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.FFmpeg = tools })
