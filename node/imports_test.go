@@ -69,10 +69,10 @@ var mayImport = map[string][]string{
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",
 		"node/library", "node/library/sidecar", "cluster/state", "blobs"},
-	"httpapi/playback":  withRoutes("httpapi/items", "cluster/tracing"),
+	"httpapi/playback":  withRoutes("httpapi/items", "cluster/tracing", "node/media"), // media for the files of a ladder
 	"httpapi/uploads":   withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
 	"httpapi/library":   withRoutes("httpapi/items", "node/library/m3u"),
-	"httpapi/sharing":   withRoutes("httpapi/podcast"),
+	"httpapi/sharing":   withRoutes("httpapi/podcast", "httpapi/links", "node/media"), // for the addresses of a link
 	"httpapi/audit":     withRoutes("httpapi/settings"),
 	"httpapi/sources":   withRoutes("httpapi/nodes"),
 	"httpapi/zones":     withRoutes("httpapi/nodes", "httpapi/items"),
@@ -82,7 +82,7 @@ var mayImport = map[string][]string{
 	"httpapi/nodes":     withRoutes("cluster/joincode"),
 	"httpapi/subsonic":  withRoutes("node/media"), // for which subtitles are text
 	"httpapi/jellyfin":  withRoutes("node/media"),
-	"httpapi/links":     withRoutes("web"), // for the page of a link
+	"httpapi/links":     withRoutes("web", "node/media"), // for the page of a link, and the files of a ladder
 	"httpapi/podcast":   withRoutes("httpapi/links"),
 	"httpapi/api":       {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":      {"cluster/state", "cluster/cgroup"},

@@ -23,7 +23,8 @@ api() {
 }
 
 echo "Uploading $film" >&2
-id=$(api /upload -F "file=@\"$film\"" | jq -r .id)
+quoted=${film//\\/\\\\}
+id=$(api /upload -F "file=@\"${quoted//\"/\\\"}\"" | jq -r .id)
 
 echo "Converting it" >&2
 job=$(api /convert -d "$(jq -n --arg id "$id" '{input_file: $id, output_format: "hls"}')" | jq -r .job_id)

@@ -22,6 +22,9 @@ func CheckNewPassword(field, password, user string) error {
 	if err := checkHashable(field, password); err != nil {
 		return err
 	}
+	if strings.Contains(password, "???") { // as Windows PowerShell 5.1 sends words outside Latin-1
+		return state.InvalidField(field, "has question marks that may be letters lost in another encoding: send it in UTF-8, or choose one without ???")
+	}
 	if isCommon(password, user, "malla") {
 		return state.InvalidField(field, "is too common and easy to guess: use three or four unrelated words, or a password manager")
 	}

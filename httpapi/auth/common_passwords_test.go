@@ -31,6 +31,7 @@ func TestCommonPasswordsAreRefused(t *testing.T) {
 		{"alvarogarcia1", "ana", true}, {"correct horse", "ana", true}, {"battery staple", "ana", true}, {"wonderland 1865", "alice", true}, {"to be looked at", "root", true},
 		{"la malla de mi abuela", "ana", true}, {"9f86d081884c7d65", "ana", true}, {"xkqzvbtw", "ana", true}, {"tres tristes tigres", "ana", true}, {"пароль из трёх слов", "ana", true},
 		{"short", "ana", false}, {"四つの言葉を並べた", "", true},
+		{"????? ??????? ??????", "ana", false}, {"who goes there?? me", "ana", true},
 	} {
 		if err := CheckNewPassword("password", row.password, row.user); (err == nil) != row.good {
 			t.Errorf("%s of %s: %v", row.password, row.user, err)

@@ -93,12 +93,15 @@ func TestGetKeepsKnownExtensions(t *testing.T) {
 		}
 	}
 	for _, f := range spec.Formats() {
-		name := "x"
+		name, want := "x", "x."+f.Name
+		if f.IsLadder() {
+			name, want = "x.hls", "x."+media.LadderExtension
+		}
 		if f.Name == "opus" { // it has the media type of Ogg
 			name = "x.opus"
 		}
-		if got := httpapi.FileName(name, f.Type); got != "x."+f.Name {
-			t.Errorf("%s is saved as %s, want %q", f.Name, got, "x."+f.Name)
+		if got := httpapi.FileName(name, f.Type); got != want {
+			t.Errorf("%s is saved as %s, want %q", f.Name, got, want)
 		}
 	}
 }

@@ -181,7 +181,9 @@ func (c LinksAddCmd) Run(env *Env, s *session) error {
 		return env.printJSON(made)
 	}
 	address := made.Page
-	if c.Feed {
+	if c.Feed && made.Feed == "" {
+		fmt.Fprintln(env.Stderr, "This link has no podcast feed. Its page is:")
+	} else if c.Feed {
 		address = made.Feed
 	}
 	fmt.Fprintln(env.Stdout, address)

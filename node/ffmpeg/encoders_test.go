@@ -38,6 +38,9 @@ func TestEncoderBits(t *testing.T) {
 		for _, c := range append(f.VideoCodecs, spec.VideoCodec{}) {
 			made := spectest.To(f.Name, spec.Options{VideoCodec: c.Name})
 			needs, bits := made.Encoders(), plan.New(made, media.Info{}).Needs().Bits()
+			if f.IsLadder() { // which earlier releases do not know
+				needs = append(needs, ffmpeg.Preserves)
+			}
 			if len(encoderNames(bits)) != len(needs) {
 				t.Errorf("%s %s needs %v, bits %x", f.Name, c.Name, needs, bits)
 			}

@@ -41,7 +41,7 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
 	})
 	if err == nil {
-		err = w.packLadder(ctx, t, p, &report, join.PartFiles()...)
+		err = t.packLadder(ctx, w.cfg.Packer, p, &report, join.PartFiles()...)
 	}
 	os.RemoveAll(t.partsDir()) // storing the result may need their space
 	if err == nil {

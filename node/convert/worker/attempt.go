@@ -190,7 +190,7 @@ func (w *Worker) work(ctx context.Context, t *taskRun) (taskOutput, error) {
 		t.asked = t.asked.Cards(t.job.Replaces).On(t.job.Encoder)
 	}
 	if t.asked.Format.IsLadder() && t.task.Stage > 0 {
-		t.asked = w.withChosenRungs(t)
+		t.asked = t.withChosenRungs(w.cfg.State.View())
 	}
 	t.plan = t.asked
 	t.needsFonts = t.plan.Video.BurnsText() && t.othersMayHaveFonts(&w.cfg)

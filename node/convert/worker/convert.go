@@ -44,7 +44,7 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 		return report, err
 	})
 	if err == nil {
-		err = w.packLadder(ctx, t, p, &report, ffmpeg.OwnFile{p.Output})
+		err = t.packLadder(ctx, w.cfg.Packer, p, &report, ffmpeg.OwnFile{p.Output})
 	}
 	if err != nil {
 		return taskOutput{}, err

@@ -18,9 +18,9 @@ type Packer interface {
 }
 
 // withChosenRungs returns the plan of a ladder with the rungs that its samples call for.
-func (w *Worker) withChosenRungs(t *taskRun) plan.Plan {
+func (t *taskRun) withChosenRungs(view *state.View) plan.Plan {
 	var samples []plan.RungSample
-	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
+	for k := range view.TasksOf(t.job.ID) {
 		if k.Kind == state.Sample && k.State == state.Finished {
 			samples = append(samples, plan.RungSample{Frames: k.Measured.Frames, Bytes: k.Rungs})
 		}
@@ -29,7 +29,7 @@ func (w *Worker) withChosenRungs(t *taskRun) plan.Plan {
 }
 
 // packLadder replaces the checked MP4 of a ladder by its zip file. The lower rungs are attached to the parts.
-func (w *Worker) packLadder(ctx context.Context, t *taskRun, p encode.Task, report *encode.Report, parts ...ffmpeg.OwnFile) (err error) {
+func (t *taskRun) packLadder(ctx context.Context, packer Packer, p encode.Task, report *encode.Report, parts ...ffmpeg.OwnFile) (err error) {
 	if !t.plan.Format.IsLadder() {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (w *Worker) packLadder(ctx context.Context, t *taskRun, p encode.Task, repo
 	packed := p.Output + ".zip"
 	defer os.Remove(packed)
 	ffmpeg.BeginPhase(ctx, ffmpeg.Storing, int64(float64(report.Output.Size)*t.plan.Video.Ladder().Weight()))
-	if report.Output, err = w.cfg.Packer.Pack(ctx, film, packed); err != nil {
+	if report.Output, err = packer.Pack(ctx, film, packed); err != nil {
 		return err
 	}
 	report.Bytes = report.Output.Size

@@ -24,6 +24,8 @@ export const messages = {
   '%s is the last administrator: make another user an administrator first': '{1} es el último administrador: nombra antes a otro',
   'must be a different user': 'debe ser otro usuario',
   'must be 3 to 32 letters, digits, dots, dashes or underscores': 'debe tener de 3 a 32 letras, dígitos, puntos, guiones o guiones bajos',
+  'has question marks that may be letters lost in another encoding: send it in UTF-8, or choose one without ???':
+    'tiene signos de interrogación que pueden ser letras perdidas en otra codificación: envíala en UTF-8, o elige una sin ???',
   'has a character that was lost in another encoding: send the password in UTF-8':
     'tiene un carácter que se perdió en otra codificación: envía la contraseña en UTF-8',
   'is not valid UTF-8: send UTF-8, with Content-Type: application/json; charset=utf-8':
