@@ -55,6 +55,13 @@ func TestTranscodeLadderBecomesAFolder(t *testing.T) {
 		os.Remove(r.at("site/film/index.html"))
 		r.fails(exit.Failed, "add --overwrite", r.toLadder("film.mkv", "site/film", "144p")...)
 
+		lays(t, r.at("site/film/fr/captions.vtt"), []byte("WEBVTT\n\n00:00.000 --> 00:01.000\nBonjour\n"))
+		lays(t, r.at("site/film/master.m3u8"), []byte(made["film/master.m3u8"]+`#EXT-X-MEDIA:TYPE=SUBTITLES,URI="fr/index.m3u8"`))
+		r.fails(exit.Failed, "captions.vtt is not part of the ladder", one...)
+		r.fails(exit.Failed, "holds a subtitle file", append(one, "--subtitle-file", r.at("site/film/fr/captions.vtt"))...)
+		os.RemoveAll(r.at("site/film/fr"))
+		lays(t, r.at("site/film/master.m3u8"), []byte(made["film/master.m3u8"]))
+
 		r.before("GET /temp-files/", func() { lays(t, r.at("site/film/late.html"), []byte("mine")) })
 		r.fails(exit.Failed, "written it meanwhile", one...)
 		if err := os.Remove(r.at("site/film/late.html")); err != nil || !maps.Equal(r.contents("site"), made) {
@@ -77,6 +84,7 @@ func TestTranscodeLaddersOfAFolder(t *testing.T) {
 			t.Errorf("got %q, want the folder beside the film", got)
 		}
 		r.wantSaid("part of a ladder", r.toLadder("films", "films", "144p")...)
+		r.fails(exit.Failed, "may be the only copy", r.toLadder("films", "films", "240p", "--overwrite")...)
 
 		r.ok("transcode", r.at("films/2020/a.mkv"), r.at("a.zip"), "--preset", "ultrafast", "--ladder", "144p")
 		archive, err := zip.OpenReader(r.at("a.zip"))

@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -23,7 +24,10 @@ import (
 
 // ladderName matches the paths of a ladder's files. None leaves its folder, is hidden, or is run by a web server.
 var ladderName = regexp.MustCompile(`^(master\.m3u8|manifest\.mpd|poster\.jpg|thumbs\.vtt|thumbs-\d+\.jpg|` +
-	`\w[\w-]*/((index|iframes)\.m3u8|init\.mp4|\d+\.m4s|captions\.vtt))$`)
+	trackFolder + `/((index|iframes)\.m3u8|init\.mp4|\d+\.m4s|captions\.vtt))$`)
+
+// trackFolder matches the folders that malla makes for rungs and tracks.
+const trackFolder = `(\d+p|\d+p-hdr|audio-\d+|subtitles-\d+)`
 
 // planLadders makes each destination a folder, unless it is named as a zip file.
 func (p *Plan) planLadders() error {
@@ -52,7 +56,7 @@ func (p *Plan) planLadders() error {
 // isInLadder reports whether a file belongs to a ladder, and so is no source.
 func isInLadder(file string) bool {
 	dir, name := filepath.Split(file)
-	if !ladderName.MatchString("rung/" + name) {
+	if !ladderName.MatchString("720p/" + name) {
 		return ladderName.MatchString(name) && isLadder(dir)
 	}
 	return isLadder(filepath.Join(dir, ".."))
@@ -132,11 +136,15 @@ func (f *conversion) checkFolder(ctx context.Context, recipe string) (finished b
 		return true, f.acceptFinished(record)
 	case isInside(f.from, f.replaces):
 		return false, fmt.Errorf("%s holds the source, which malla never changes: give the ladder a folder of its own, such as %s", f.to, f.folderBelow())
+	case slices.ContainsFunc(f.opts.SubtitleFiles, func(path string) bool { return isInside(path, f.replaces) }):
+		return false, fmt.Errorf("%s holds a subtitle file that you have named, and malla replaces that folder as a whole: move the file out", f.to)
 	case found.foreign != "" && found.digest.SHA256 == "":
 		return false, fmt.Errorf("%s holds other files, such as %s: give the ladder a folder of its own, such as %s", f.to, found.foreign, f.folderBelow())
 	case found.foreign != "":
 		return false, fmt.Errorf("%s is not part of the ladder in %s, and malla replaces that folder as a whole: move it out, or choose another destination",
 			filepath.Join(f.to, found.foreign), f.to)
+	case !empty && f.plan.isSource(f.to):
+		return false, fmt.Errorf("%s is an earlier result among the sources, and may be the only copy: move or delete it to convert again", f.to)
 	case empty || f.opts.Overwrite:
 		return false, f.checkRenaming()
 	case ours:

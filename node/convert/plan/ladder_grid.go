@@ -52,8 +52,9 @@ func withLadder(p Plan, v Video) Video {
 		v.FPS = v.steadyRate()
 	}
 	v.FPS = min(v.FPS, spec.MaxLadderFPS)
-	v.early, v.KeyFrames = offGrid(p, v), int(math.Round(keySeconds*v.FPS))
+	v.KeySeconds, v.early = keySeconds, offGrid(p, v)
 	v.Out = v.filtered()
+	v.KeyFrames = v.ChosenKeyInterval()
 	if v.Rungs == nil {
 		v.Rungs = v.Ladder().candidates()
 	}

@@ -68,6 +68,9 @@ func TestLadderHasASteadyRateOfAtMost60(t *testing.T) {
 			t.Errorf("%v frames per second: got the rate and interval %s, want %s", has, got, want)
 		}
 	}
+	if v := ladderOf(media.Stream{Width: 640, Height: 360, FPS: 25}, spec.Options{FPS: 1.3}).Video; v.KeyFrames != 2 {
+		t.Errorf("got a keyframe in every %d frames at 1.3 a second, want 2, which last at most two seconds", v.KeyFrames)
+	}
 }
 
 // samplesAt returns samples of two seconds at 25 frames per second, for the kilobits per second of each rung.
