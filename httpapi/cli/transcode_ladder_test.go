@@ -55,11 +55,11 @@ func TestTranscodeLadderBecomesAFolder(t *testing.T) {
 		os.Remove(r.at("site/film/index.html"))
 		r.fails(exit.Failed, "add --overwrite", r.toLadder("film.mkv", "site/film", "144p")...)
 
-		lays(t, r.at("site/film/fr/captions.vtt"), []byte("WEBVTT\n\n00:00.000 --> 00:01.000\nBonjour\n"))
-		lays(t, r.at("site/film/master.m3u8"), []byte(made["film/master.m3u8"]+`#EXT-X-MEDIA:TYPE=SUBTITLES,URI="fr/index.m3u8"`))
-		r.fails(exit.Failed, "captions.vtt is not part of the ladder", one...)
-		r.fails(exit.Failed, "holds a subtitle file", append(one, "--subtitle-file", r.at("site/film/fr/captions.vtt"))...)
-		os.RemoveAll(r.at("site/film/fr"))
+		lays(t, r.at("site/film/subtitles-1/captions.vtt"), []byte("WEBVTT\n\n00:00.000 --> 00:01.000\nBonjour\n"))
+		lays(t, r.at("site/film/master.m3u8"), []byte(made["film/master.m3u8"]+`#EXT-X-MEDIA:TYPE=SUBTITLES,URI="subtitles-1/index.m3u8"`))
+		r.fails(exit.Failed, "subtitles-1 is not part of the ladder", one...)
+		r.fails(exit.Failed, "holds a subtitle file", append(one, "--subtitle-file", r.at("site/film/subtitles-1/captions.vtt"))...)
+		os.RemoveAll(r.at("site/film/subtitles-1"))
 		lays(t, r.at("site/film/master.m3u8"), []byte(made["film/master.m3u8"]))
 
 		r.before("GET /temp-files/", func() { lays(t, r.at("site/film/late.html"), []byte("mine")) })

@@ -25,8 +25,9 @@ type conversion struct {
 
 	replacedLadder local.Digest // of the ladder in that folder; zero if none
 
-	subtitles []api.SubtitleFile // only while the file is in progress
-	ownRecipe string             // with them
+	subtitles     []api.SubtitleFile // only while the file is in progress
+	subtitlePaths []string           // of those
+	ownRecipe     string             // with them
 
 	source local.Digest
 	input  api.KnownInput

@@ -74,10 +74,13 @@ type ladderFolder struct {
 	foreign string       // the path in it of something else; empty if there is nothing
 }
 
-// readLadderFolder lists a folder. Only a folder that its master playlist names can be part of a ladder.
+// readLadderFolder lists a folder. Only a folder that its master playlist and its manifest name can be part of a ladder.
 func readLadderFolder(dir string) (found ladderFolder, err error) {
-	var master []byte
+	var master, manifest []byte
 	if isLadder(dir) {
+		if manifest, err = os.ReadFile(filepath.Join(dir, media.LadderManifest)); err != nil {
+			return found, err
+		}
 		if master, err = os.ReadFile(filepath.Join(dir, media.LadderMaster)); err != nil {
 			return found, err
 		}
@@ -89,7 +92,7 @@ func readLadderFolder(dir string) (found ladderFolder, err error) {
 		switch {
 		case err != nil || name == "." || path.Base(name) == ".DS_Store": // Finder leaves that wherever it looks
 			return err
-		case e.IsDir() && namesFolder(string(master), name):
+		case e.IsDir() && namesFolder(string(master), name) && strings.Contains(string(manifest), `id="`+name+`"`):
 			return nil
 		case master != nil && e.Type().IsRegular() && ladderName.MatchString(name):
 			info, err := e.Info()
@@ -136,8 +139,8 @@ func (f *conversion) checkFolder(ctx context.Context, recipe string) (finished b
 		return true, f.acceptFinished(record)
 	case isInside(f.from, f.replaces):
 		return false, fmt.Errorf("%s holds the source, which malla never changes: give the ladder a folder of its own, such as %s", f.to, f.folderBelow())
-	case slices.ContainsFunc(f.opts.SubtitleFiles, func(path string) bool { return isInside(path, f.replaces) }):
-		return false, fmt.Errorf("%s holds a subtitle file that you have named, and malla replaces that folder as a whole: move the file out", f.to)
+	case slices.ContainsFunc(f.subtitlePaths, func(path string) bool { return isInside(path, f.replaces) }):
+		return false, fmt.Errorf("%s holds a subtitle file of the source, and malla replaces that folder as a whole: move the file out", f.to)
 	case found.foreign != "" && found.digest.SHA256 == "":
 		return false, fmt.Errorf("%s holds other files, such as %s: give the ladder a folder of its own, such as %s", f.to, found.foreign, f.folderBelow())
 	case found.foreign != "":

@@ -134,6 +134,7 @@ func (f *conversion) readSubtitles() (files []api.SubtitleFile, recipe string, e
 		}
 	}
 
+	f.subtitlePaths = paths
 	files, err = readSubtitleFiles(paths)
 	if len(files) == 0 {
 		return nil, f.recipe, err

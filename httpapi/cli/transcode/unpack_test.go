@@ -22,7 +22,7 @@ func packed(t *testing.T, names ...string) []byte {
 		if err != nil {
 			t.Fatal(err)
 		}
-		io.WriteString(w, "content\n720p/index.m3u8\n")
+		io.WriteString(w, "content\n720p/index.m3u8\n"+`id="720p"`)
 	}
 	if err := archive.Close(); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestUnpackedLadderIsToldFromOtherFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	made, err := readLadderFolder(dir)
-	if err != nil || made.foreign != "" || made.digest.Size != int64(24*len(names)) {
+	if err != nil || made.foreign != "" || made.digest.Size != int64(33*len(names)) {
 		t.Fatalf("got %+v, %v, want all files", made, err)
 	}
 
