@@ -83,7 +83,7 @@ func frameNumbers(t *testing.T, folder fs.FS, rung string) (numbers []int) {
 		data, _ := fs.ReadFile(folder, name)
 		video = append(video, data...)
 	}
-	decode := ffmpegtest.Command(t, "-v", "error", "-i", "-", "-vf", "scale=2:2,format=yuv420p", "-f", "rawvideo", "-")
+	decode := ffmpegtest.Command(t, "-v", "error", "-i", "-", "-vf", "scale=2:2,format=yuv420p", ffmpeg.FPSModeFlag, "passthrough", "-f", "rawvideo", "-")
 	decode.Stdin = bytes.NewReader(video)
 	frames, err := decode.Output()
 	if err != nil {
