@@ -58,7 +58,7 @@ func TestTablesAnswerAsPlainMapsDo(t *testing.T) {
 	smallBlocks(t)
 	first := suite.Seed(t)
 	done := map[string]int{}
-	for seed := first; seed < first+2; seed++ {
+	for seed := first; seed < first+4; seed++ { // with two, chance decides whether half of the commands are tried
 		c := chance{rand.New(rand.NewPCG(seed, 35))}
 		b := newBoth(t)
 		b.do(t, RegisterNode{ID: "n1", Name: "node1", Level: Level, At: now})

@@ -26,10 +26,14 @@ import (
 // countingFilm returns a film whose brightness counts its frames. Its video begins half a frame after its audio, and has
 // keyframes where a ladder has none.
 func countingFilm(t *testing.T, name string) string {
+	sound := "pcm_s16le" // which has no delay of its own
+	if filepath.Ext(name) != ".mkv" {
+		sound = "mp2"
+	}
 	return ffmpegtest.Make(t, name, "-f", "lavfi", "-i", "sine=duration=9:sample_rate=48000",
 		"-f", "lavfi", "-i", `color=size=16x16:rate=24000/1001:duration=9,geq=lum=30+mod(N\,25)*8:cb=128:cr=128,scale=320:180`,
 		"-map", "1", "-map", "0", "-vf", "settb=1/24000,setpts=PTS+500", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/24000",
-		"-c:v", "libx264", "-preset", "ultrafast", "-g", "35", "-c:a", "mp2", "-threads", "1")
+		"-c:v", "libx264", "-preset", "ultrafast", "-g", "35", "-c:a", sound, "-threads", "1")
 }
 
 // encoded converts a film as far as the last task does before it packs the ladder.
