@@ -25,7 +25,8 @@ func (a *archive) add(name string, data []byte) error {
 	}
 	size := uint64(len(data))
 	h := &zip.FileHeader{Name: name, Method: zip.Store, CRC32: crc32.ChecksumIEEE(data), CompressedSize64: size, UncompressedSize64: size}
-	h.ModifiedDate, h.ReaderVersion = firstDate, 10 //nolint:staticcheck // CreateRaw ignores Modified
+	//lint:ignore SA1019 CreateRaw ignores Modified
+	h.ModifiedDate, h.ReaderVersion = firstDate, 10
 	h.SetMode(0o644)
 	w, err := a.zip.CreateRaw(h) // with the size before the data, which some programs need
 	if err == nil {
