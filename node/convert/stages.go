@@ -87,7 +87,7 @@ func (p *Planner) planLadder(ctx context.Context, item *state.Media, d *draft) e
 	if err := p.planEncode(ctx, item, d); err != nil || d.plan.Sampler().Check() != nil {
 		return err
 	}
-	encode, cheaper := d.tasks, d.plan.ForRungSamples().Cost(0)/d.plan.Cost(0)
+	encode, cheaper := d.tasks, plan.ForRungSamples(d.plan).Cost(0)/d.plan.Cost(0)
 	d.tasks = nil
 	d.addSamples(p.samples(ctx, item, before), 0, 1, cheaper)
 	d.addEncode(encode, 1)

@@ -28,7 +28,7 @@ func outputArgs(a attempt) []string {
 	}
 	args = append(args, a.videoHeaderArgs()...)
 	args = append(args, a.withIndexRoom(muxArgs(to.args, to.container, a))...)
-	return a.withRungs(append(args, "-f", to.muxer, "file:"+a.Output), wholeRungArgs)
+	return rungsOf(a).addTo(append(args, "-f", to.muxer, "file:"+a.Output), wholeRungArgs)
 }
 
 // inputArgs appends the device and input options to the global options in args.

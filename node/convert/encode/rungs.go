@@ -19,20 +19,26 @@ import (
 // The run that encodes the video of a ladder also writes its lower rungs, each to a file of its own. Once the output has
 // passed its checks, they are attached to it.
 
-// lowerRungs returns the videos that are encoded besides that of the output.
-func (a attempt) lowerRungs() []plan.Video {
+// A rungOutputs is the lower rungs of an attempt. It has none unless that encodes the video of a ladder.
+type rungOutputs struct{ attempt attempt }
+
+func rungsOf(a attempt) rungOutputs { return rungOutputs{a} }
+
+// videos returns the videos that are encoded besides that of the output.
+func (r rungOutputs) videos() []plan.Video {
+	a := r.attempt
 	if !a.plan.Video.IsLadder() || a.tracks.Film() == nil || a.scores() {
 		return nil
 	}
 	return a.plan.Video.Ladder().Videos()[1:]
 }
 
-func (a attempt) rungFile(i int) string { return a.Output + ".rung" + strconv.Itoa(i+1) }
+func (r rungOutputs) file(i int) string { return r.attempt.Output + ".rung" + strconv.Itoa(i+1) }
 
-// withRungs adds the lower rungs to the arguments that encode the video, so that its frames are decoded and filtered once.
+// addTo adds the lower rungs to the arguments that encode the video, so that its frames are decoded and filtered once.
 // outputArgs returns the other arguments for a rung's file.
-func (a attempt) withRungs(args []string, outputArgs func(rung attempt) []string) []string {
-	lower := a.lowerRungs()
+func (r rungOutputs) addTo(args []string, outputArgs func(rung attempt) []string) []string {
+	a, lower := r.attempt, r.videos()
 	if len(lower) == 0 {
 		return args
 	}
@@ -42,7 +48,7 @@ func (a attempt) withRungs(args []string, outputArgs func(rung attempt) []string
 	args[at-1], args[at], args[at+1] = "[rung0]", "-filter_complex", graph
 	for i, v := range lower {
 		rung := a
-		rung.plan.Video, rung.Output = v, a.rungFile(i)
+		rung.plan.Video, rung.Output = v, r.file(i)
 		const selection = 4 // arguments that choose and filter the stream
 		args = slices.Concat(args, []string{"-map", fmt.Sprintf("[rung%d]", i+1)}, VideoArgs(v, "", a.Threads, 0)[selection:], outputArgs(rung))
 	}
@@ -70,9 +76,9 @@ func gridParams(v plan.Video) string {
 	return ":scenecut=0:open-gop=0:b-pyramid=0"
 }
 
-func (a attempt) removeRungs() {
-	for i := range a.lowerRungs() {
-		os.Remove(a.rungFile(i))
+func (r rungOutputs) remove() {
+	for i := range r.videos() {
+		os.Remove(r.file(i))
 	}
 }
 
@@ -82,11 +88,11 @@ func (e *Encoder) collectRungs(a attempt, report *Report) (err error) {
 		return nil
 	}
 	if a.Trial || a.sample {
-		return a.measureRungs(report)
+		return rungsOf(a).measure(report)
 	}
-	for i := range a.lowerRungs() {
+	for i := range rungsOf(a).videos() {
 		rung := a
-		rung.Output = a.rungFile(i)
+		rung.Output = rungsOf(a).file(i)
 		if err := e.normalizeSegment(rung, &ffmpeg.Result{}); err != nil {
 			return err
 		}
@@ -99,10 +105,10 @@ func (e *Encoder) collectRungs(a attempt, report *Report) (err error) {
 	return e.checkRungs(a)
 }
 
-func (a attempt) measureRungs(report *Report) error {
+func (r rungOutputs) measure(report *Report) error {
 	report.Rungs = []int64{max(1, report.Bytes-partHeader)}
-	for i := range a.lowerRungs() {
-		info, err := os.Stat(a.rungFile(i))
+	for i := range r.videos() {
+		info, err := os.Stat(r.file(i))
 		if err != nil {
 			return fmt.Errorf("measure a rung: %w", err)
 		}

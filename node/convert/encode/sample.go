@@ -15,7 +15,7 @@ func (e *Encoder) Sample(ctx context.Context, t Task, at plan.Sample, progress f
 		return Report{}, err
 	}
 	a.sample = true
-	defer a.removeRungs()
+	defer rungsOf(a).remove()
 	report, err := e.encodeSample(ctx, a.onlyVideo(), at, progress)
 	if err == nil {
 		err = e.collectRungs(a, &report)

@@ -36,7 +36,7 @@ func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Se
 		return Report{}, err
 	}
 	defer os.Remove(a.extractFile())
-	defer a.removeRungs()
+	defer rungsOf(a).remove()
 	notes, err := e.TrySettings(ctx, a.plan)
 	if err != nil {
 		return Report{}, err
@@ -243,15 +243,15 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	a.plan.Video.InSegments = true
 	args = append(args, a.encoderArgs()...)
 	outputArgs := func(a attempt) []string {
-		return slices.Concat(a.sameHeaderArgs(), onlyVideoArgs, cut.output, a.partOutputArgs(x))
+		return slices.Concat(sameHeaderArgs(a), onlyVideoArgs, cut.output, a.partOutputArgs(x))
 	}
-	return a.withRungs(append(args, outputArgs(a)...), outputArgs), nil
+	return rungsOf(a).addTo(append(args, outputArgs(a)...), outputArgs), nil
 }
 
 var onlyVideoArgs = []string{"-an", "-sn", "-dn", "-map_chapters", "-1"}
 
 // sameHeaderArgs returns the arguments that give all segments the same codec header.
-func (a attempt) sameHeaderArgs() (args []string) {
+func sameHeaderArgs(a attempt) (args []string) {
 	if a.chroma != "" {
 		args = append(args, "-chroma_sample_location:v:0", a.chroma)
 	}

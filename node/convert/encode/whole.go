@@ -36,7 +36,7 @@ func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Prog
 	if a.plan.Video.PerScene {
 		notes = note.Add(slices.Clip(notes), note.OneCRF.With())
 	}
-	defer a.removeRungs()
+	defer rungsOf(a).remove()
 	report, err := e.encode(ctx, a, progress)
 	report.Notes = note.Add(report.Notes, notes...)
 	if err != nil {

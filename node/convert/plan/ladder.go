@@ -231,7 +231,7 @@ func meanBelow(rates []float64, limit float64) (mean float64) {
 }
 
 // WithRungs returns the plan for the rungs that [Ladder.Choose] has returned.
-func (p Plan) WithRungs(rungs []spec.Rung) Plan {
+func WithRungs(p Plan, rungs []spec.Rung) Plan {
 	r := p.Request
 	r.Video.Rungs, r.Video.CRF = rungs, rungs[0].CRF
 	return p.With(r)
@@ -243,7 +243,7 @@ const samplePreset, slowerIsLarger = "veryfast", 1.12
 func (v Video) samplesFaster() bool { return v.Speed() > slices.Index(spec.Presets, samplePreset) }
 
 // ForRungSamples returns the plan that encodes the samples of a ladder.
-func (p Plan) ForRungSamples() Plan {
+func ForRungSamples(p Plan) Plan {
 	r := p.Request
 	if p.Video.samplesFaster() {
 		r.Video.Preset = samplePreset

@@ -105,7 +105,7 @@ func TestLadderSamplesChooseRungsAndLimits(t *testing.T) {
 		c.o.Preset = "veryfast"
 		p := ladderOf(media.Stream{Width: 1920, Height: 1080, FPS: 25}, c.o)
 		var got []string
-		for _, v := range p.WithRungs(p.Video.Ladder().Choose(c.samples)).Video.Ladder().Videos() {
+		for _, v := range WithRungs(p, p.Video.Ladder().Choose(c.samples)).Video.Ladder().Videos() {
 			got = append(got, fmt.Sprintf("%d:%g:%.0f", v.Out.Height, v.CRF, float64(v.MaxBitrate)/1000))
 		}
 		if strings.Join(got, " ") != c.want {

@@ -25,7 +25,7 @@ func (t *taskRun) withChosenRungs(view *state.View) plan.Plan {
 			samples = append(samples, plan.RungSample{Frames: k.Measured.Frames, Bytes: k.Rungs})
 		}
 	}
-	return t.asked.WithRungs(t.asked.Video.Ladder().Choose(samples))
+	return plan.WithRungs(t.asked, t.asked.Video.Ladder().Choose(samples))
 }
 
 // packLadder replaces the checked MP4 of a ladder by its zip file. The lower rungs are attached to the parts.

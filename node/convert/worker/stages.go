@@ -118,7 +118,7 @@ func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
 	crf, settled := 0.0, false
 	switch budgeted := t.asked.SharesBits() && !t.job.Estimate; {
 	case t.asked.Format.IsLadder():
-		t.plan = t.asked.ForRungSamples()
+		t.plan = plan.ForRungSamples(t.asked)
 	case budgeted && t.task.Stage == 0:
 		t.plan = t.asked.With(t.asked.FirstPass())
 	case budgeted:
