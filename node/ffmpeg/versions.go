@@ -102,7 +102,8 @@ var LavfiGuardArgs = []string{"-protocol_whitelist", "file", "-format_whitelist"
 func (d dialect) translate(args []string) []string {
 	args = slices.Clone(args)
 	for _, flag := range []string{MovieScaleFlag, UserDataFlag} {
-		if at := slices.Index(args, flag); at >= 0 && d.useVsync {
+		for d.useVsync && slices.Contains(args, flag) { // each output may have it
+			at := slices.Index(args, flag)
 			args = slices.Delete(args, at, at+2)
 		}
 	}

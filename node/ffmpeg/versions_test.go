@@ -55,3 +55,10 @@ func TestVersions(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionsDropUnknownOptionsFromEveryOutput(t *testing.T) {
+	args := []string{MovieScaleFlag, "25", "top", MovieScaleFlag, "25", "rung"}
+	if got, want := (dialect{useVsync: true}).translate(args), []string{"top", "rung"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
