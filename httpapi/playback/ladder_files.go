@@ -53,7 +53,8 @@ type directoryReader struct {
 }
 
 func (r *directoryReader) ReadAt(b []byte, off int64) (int, error) {
-	if r.left -= len(b); r.left < 0 {
+	r.left -= len(b)
+	if r.left < 0 {
 		return 0, refusedRead(off)
 	}
 	return r.ReaderAt.ReadAt(b, off)

@@ -41,7 +41,8 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 	if err := p.encoder.extractCover(ctx, a); err != nil {
 		return err
 	}
-	if film := a.tracks.Film(); film != nil && !a.tracks.Copied().Film && (a.plan.Video.NeedsToneTable() || a.BurnText != nil || a.twoPass()) {
+	encodesVideo := a.tracks.Film() != nil && !a.tracks.Copied().Film
+	if encodesVideo && (a.plan.Video.NeedsToneTable() || a.BurnText != nil || a.twoPass()) {
 		dir, err := makeWorkDir(a)
 		if err != nil {
 			return err

@@ -96,9 +96,11 @@ func (e *Encoder) collectRungs(a attempt, report *Report) (err error) {
 		if err := e.normalizeSegment(rung, &ffmpeg.Result{}); err != nil {
 			return err
 		}
-		if report.Bytes, err = attach(a.Output, rung.Output); errors.Is(err, syscall.ENOSPC) {
+		report.Bytes, err = attach(a.Output, rung.Output)
+		if errors.Is(err, syscall.ENOSPC) {
 			return &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for the output."}
-		} else if err != nil {
+		}
+		if err != nil {
 			return fmt.Errorf("attach a rung: %w", err)
 		}
 	}

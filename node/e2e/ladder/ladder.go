@@ -1,6 +1,7 @@
 // Package ladder checks a folder of HLS and DASH against Apple's HLS authoring rules, and against the [Film] from which it was made.
 //
 // It shares no code with what makes ladders: it parses the playlists and the manifest itself, and asks FFmpeg about the media.
+// Only tests use it, and it starts ffprobe itself so that a fault of package ffmpeg cannot hide one of a ladder.
 package ladder
 
 import (

@@ -38,7 +38,8 @@ func ReadTracks(f io.ReaderAt, size int64) (tracks []Track, err error) {
 			continue
 		}
 		var t Track
-		if t, ok = readTrack(r, trak, movie); t.Packets != nil {
+		t, ok = readTrack(r, trak, movie)
+		if t.Packets != nil {
 			tracks = append(tracks, t)
 		}
 	}
@@ -59,7 +60,8 @@ func readTrack(r *binio.Reader, at box, movie media.Rational) (t Track, ok bool)
 	if len(handler) < 12 || len(header) < 8 || stsd == nil {
 		return t, false
 	}
-	if t.Type = handlerTypes[string(handler[8:12])]; t.Type != "video" && t.Type != "audio" {
+	t.Type = handlerTypes[string(handler[8:12])]
+	if t.Type != "video" && t.Type != "audio" {
 		return t, true
 	}
 	word := binary.BigEndian.Uint32
@@ -78,7 +80,8 @@ func readTrack(r *binio.Reader, at box, movie media.Rational) (t Track, ok bool)
 		return t, false
 	}
 	for i := range all {
-		if all[i].PTS += first; all[i].Size < 0 || all[i].Pos > r.Size-int64(all[i].Size) {
+		all[i].PTS += first
+		if all[i].Size < 0 || all[i].Pos > r.Size-int64(all[i].Size) {
 			return t, false
 		}
 	}
