@@ -51,6 +51,7 @@ type Config struct {
 	Advertise string             // host at which other nodes reach this one; detected if empty
 	HTTP      string             // address of this node's API; only its port is used
 	HTTPS     bool               // whether the API uses HTTPS
+	URL       string             // at which clients reach the API, if not at the advertised host and the port of HTTP
 
 	Join            []string // gossip addresses of nodes of the mesh
 	BootstrapExpect int      // number of nodes that create the mesh together; 0 or 1: this node alone, unless it joins

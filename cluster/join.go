@@ -346,8 +346,12 @@ func (e *joiner) record() state.RegisterNode {
 		dir = e.dataDir()
 		_, offset = time.Now().Zone()
 	}
+	url := ""
+	if e.cfg.State.View().Level() >= state.PreserveLevel {
+		url = e.cfg.URL
+	}
 	return state.RegisterNode{
-		Dir: dir, ID: e.cfg.ID, Name: e.cfg.Name, Zone: e.cfg.Zone, Version: e.cfg.Version, Level: state.Level,
+		Dir: dir, URL: url, ID: e.cfg.ID, Name: e.cfg.Name, Zone: e.cfg.Zone, Version: e.cfg.Version, Level: state.Level,
 		HTTP: self.httpAddr(), Peer: self.peerAddr(), Gossip: self.gossip, Key: e.cfg.Link.PublicKey(), At: time.Now().UTC(), Capacity: e.cfg.Capacity,
 		HTTPS: e.cfg.HTTPS && e.cfg.State.View().Level() >= state.HTTPSLevel, UTCOffset: offset, ConvertOnly: e.cfg.ConvertOnly && !member,
 	}

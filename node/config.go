@@ -34,6 +34,7 @@ type Config struct {
 	Gossip       string // gossip address, host:port, TCP and UDP
 	Peer         string // address for connections between nodes, host:port
 	Advertise    string // host at which other nodes reach this one; detected if empty
+	NodeURL      string // URL at which clients reach this node, if not at Advertise and the port of HTTP
 	Data         string // directory for everything that the node stores
 
 	Join            []string // gossip addresses of nodes in the mesh, or one join code
@@ -271,6 +272,9 @@ func (c Config) Validate() error {
 	}
 	if err := httpapi.CheckPublicURL(c.PublicURL); err != nil {
 		return fmt.Errorf("--public-url %q: %w", c.PublicURL, err)
+	}
+	if httpapi.CheckPublicURL(c.NodeURL) != nil {
+		return fmt.Errorf("--node-url %q: want the address that people open, such as http://nas:8001", c.NodeURL)
 	}
 	if err := cluster.CheckZone(c.Zone); err != nil {
 		return fmt.Errorf("--zone: %w", err)

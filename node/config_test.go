@@ -44,6 +44,7 @@ func TestValidateNamesTheSettingAndTheCure(t *testing.T) {
 		{func(c *Config) { c.JobsKeep = 11 * 365 * 24 * time.Hour }, "--jobs-keep"},
 		{func(c *Config) { c.Signup = "maybe" }, "--signup"},
 		{func(c *Config) { c.PublicURL = "media.example.org" }, "--public-url"},
+		{func(c *Config) { c.NodeURL = "nas:8001" }, "--node-url"},
 		{func(c *Config) { c.TrustedProxies = []string{"10.0.0.1", "proxy.example.org"} }, `--trusted-proxies "proxy.example.org": must be addresses or networks`},
 	} {
 		c := Defaults()

@@ -114,10 +114,12 @@ func (n *Node) startHosting() {
 }
 
 // hostURLs returns where helpers reach the mesh: its public URL, this node, the other nodes, and then this node's other
-// addresses.
+// addresses. A node's URL for clients comes with its address, because helpers run inside and outside the network of the nodes.
 func (n *Node) hostURLs() (all []string) {
-	if public := n.settings().PublicURL; public != "" {
-		all = append(all, strings.TrimRight(public, "/"))
+	for _, public := range []string{n.settings().PublicURL, n.cfg.nodeURL()} {
+		if public != "" {
+			all = append(all, strings.TrimRight(public, "/"))
+		}
 	}
 	port, bound := uint16(portOf(n.public.Addr())), ipOfAddr(n.public.Addr())
 	var own []string
@@ -132,12 +134,16 @@ func (n *Node) hostURLs() (all []string) {
 	}
 	var running, stopped []string
 	for _, k := range n.peers.nodeInfos() {
-		switch url := origin(false, k.record.HTTP); {
+		urls := []string{origin(false, k.record.HTTP)}
+		if k.record.URL != "" {
+			urls = slices.Insert(urls, 0, k.record.URL)
+		}
+		switch {
 		case k.self || k.record.ConvertOnly:
 		case k.alive():
-			running = append(running, url)
+			running = append(running, urls...)
 		default:
-			stopped = append(stopped, url)
+			stopped = append(stopped, urls...)
 		}
 	}
 	if _, err := netip.ParseAddr(n.cfg.Advertise); n.cfg.Advertise != "" && err != nil {

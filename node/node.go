@@ -294,6 +294,7 @@ func (n *Node) openCluster(addr string) (bound string, err error) {
 		Advertise:       n.cfg.Advertise,
 		HTTP:            n.public.Addr().String(),
 		HTTPS:           n.cfg.https(),
+		URL:             n.cfg.nodeURL(),
 		Join:            n.cfg.Join,
 		BootstrapExpect: n.cfg.BootstrapExpect,
 		Voters:          n.cfg.Voters,

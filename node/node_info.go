@@ -110,6 +110,9 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
 	}
+	if r.URL != "" {
+		s.InternalURL = origin(r.HTTPS, r.HTTP)
+	}
 	if from := k.member.UnreachableFrom; len(from) > 0 {
 		s.Unreachable = &api.Unreachable{From: from, Isolated: k.member.Isolated}
 	}

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"net/url"
 	"time"
 
 	"malla/cluster"
 	"malla/cluster/state"
 	"malla/httpapi"
+	"malla/httpapi/settings"
 	"malla/web"
 )
 
@@ -68,7 +70,15 @@ func (n *Node) members() []httpapi.NodeStatus {
 }
 
 // apiURL returns the URL at which users reach a node's API.
-func apiURL(rec state.Node) string { return origin(rec.HTTPS, rec.HTTP) }
+func apiURL(rec state.Node) string { return cmp.Or(rec.URL, origin(rec.HTTPS, rec.HTTP)) }
+
+// nodeURL returns NodeURL as browsers write it, or "".
+func (c Config) nodeURL() string {
+	if u, _ := settings.ParsePublicURL(c.NodeURL); u != nil { // Validate has reported any error
+		return u.String()
+	}
+	return ""
+}
 
 func origin(https bool, hostPort string) string {
 	scheme := "http"

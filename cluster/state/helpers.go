@@ -170,7 +170,7 @@ func (c MakeHelper) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such convert-only member")
 	}
 	t.dropNode(&n, c.At)
-	n.HTTP, n.HTTPS, n.Peer, n.Gossip, n.Dir, n.Zone, n.Capacity, n.KnowsSecret = "", false, "", "", "", "", 0, true
+	n.HTTP, n.HTTPS, n.URL, n.Peer, n.Gossip, n.Dir, n.Zone, n.Capacity, n.KnowsSecret = "", false, "", "", "", "", "", 0, true
 	helpers.put(t, &n)
 	return string(n.ID), nil
 }

@@ -30,6 +30,7 @@ type Node struct {
 
 	HTTPS bool   `json:"https,omitempty"` // whether its API uses HTTPS
 	Dir   string `json:"dir,omitempty"`   // its data directory, if it chose its name itself
+	URL   string `json:"url,omitempty"`   // at which clients reach its API, if not at HTTP; since [PreserveLevel]
 
 	Capacity   uint64    `json:"capacity,omitempty"`   // disk space for chunks in bytes, coarsely rounded; 0 for old versions
 	DrainingAt time.Time `json:"draining_at,omitzero"` // when draining began; zero if not draining
@@ -136,6 +137,7 @@ type RegisterNode struct {
 	Capacity uint64 `json:"capacity,omitempty"`
 	HTTPS    bool   `json:"https,omitempty"` // since HTTPSLevel
 	Dir      string `json:"dir,omitempty"`   // since DurableLevel
+	URL      string `json:"url,omitempty"`   // since PreserveLevel
 
 	UTCOffset   int  `json:"utc_offset,omitempty"`   // since DurableLevel
 	ConvertOnly bool `json:"convert_only,omitempty"` // since DurableLevel; ignored for a member, see [SetConvertOnly]
@@ -149,7 +151,7 @@ type RegisterNode struct {
 func (n Node) Registration(at time.Time) RegisterNode {
 	return RegisterNode{
 		ID: n.ID, Name: n.Name, Zone: n.Zone, Version: n.Version, Level: n.Level, HTTP: n.HTTP, Peer: n.Peer, Gossip: n.Gossip,
-		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, Dir: n.Dir, UTCOffset: n.UTCOffset, At: at, Known: true,
+		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, Dir: n.Dir, URL: n.URL, UTCOffset: n.UTCOffset, At: at, Known: true,
 	}
 }
 
@@ -157,6 +159,9 @@ func (n Node) Registration(at time.Time) RegisterNode {
 const HTTPSLevel = 6
 
 func (c RegisterNode) level() int {
+	if c.URL != "" {
+		return PreserveLevel
+	}
 	if c.Dir != "" || c.UTCOffset != 0 || c.ConvertOnly {
 		return DurableLevel
 	}
@@ -170,7 +175,7 @@ func (c RegisterNode) level() int {
 func (c RegisterNode) updated(n Node) Node {
 	n.Name, n.Zone, n.Version, n.Level, n.HTTP, n.Peer, n.Gossip, n.Capacity, n.HTTPS =
 		c.Name, c.Zone, c.Version, c.Level, c.HTTP, c.Peer, c.Gossip, c.Capacity, c.HTTPS
-	n.Dir, n.UTCOffset = c.Dir, c.UTCOffset
+	n.Dir, n.URL, n.UTCOffset = c.Dir, c.URL, c.UTCOffset
 	if len(c.Key) > 0 {
 		n.Key = c.Key
 	}

@@ -98,6 +98,8 @@ type NodeStatus struct {
 	URL   string `json:"url"`   // URL of its API: scheme://host:port; empty for a convert-only node
 	Self  bool   `json:"self,omitempty"`
 
+	InternalURL string `json:"internal_url,omitempty"` // URL of its API in the network of the nodes; set only if it runs with --node-url
+
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 
 	AsideUntil time.Time `json:"aside_until,omitzero"` // it gets no tasks until this time, because tasks failed on it but not on other nodes

@@ -9,13 +9,13 @@ import (
 )
 
 // discover lists the nodes for Prometheus HTTP service discovery. It includes dead nodes, so that
-// their failure raises an alert, but no convert-only nodes.
+// their failure raises an alert, but no convert-only nodes. Prometheus runs in the network of the nodes.
 func (c call) discover() error {
 	nodes := c.All()
 	slices.SortFunc(nodes, func(a, b api.NodeStatus) int { return cmp.Compare(a.Name, b.Name) })
 	groups := []api.TargetGroup{}
 	for _, n := range nodes {
-		at, err := url.Parse(n.URL)
+		at, err := url.Parse(cmp.Or(n.InternalURL, n.URL))
 		if err != nil || at.Host == "" || n.Waits == api.WaitsReplaced || n.ConvertOnly {
 			continue
 		}

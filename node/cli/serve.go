@@ -37,6 +37,7 @@ type serveCmd struct {
 	Gossip          string   `default:":7946" env:"MALLA_GOSSIP" help:"Listen address for gossip (TCP and UDP)."`
 	Peer            string   `default:":7947" env:"MALLA_PEER" help:"Listen address for connections between nodes."`
 	Advertise       string   `env:"MALLA_ADVERTISE" placeholder:"HOST" help:"Host name or IP address at which other nodes reach this one. If empty, it is detected automatically."`
+	NodeURL         string   `name:"node-url" env:"MALLA_NODE_URL" placeholder:"URL" help:"URL at which browsers and commands reach this node, if it is in a container or behind a forwarded port, such as http://nas:8001. They use it for failover. Without a public URL, the setup link starts with it."`
 	Data            string   `default:"data" env:"MALLA_DATA" placeholder:"DIR" help:"Directory for everything that the node stores."`
 	Join            []string `env:"MALLA_JOIN" placeholder:"CODE" help:"Join code from malla nodes invite. With the mesh secret, gossip addresses of nodes (HOST:PORT) work too."`
 	ConvertOnly     bool     `negatable:"" env:"MALLA_CONVERT_ONLY" help:"Only help with conversions, at low priority. The node stores nothing and needs no open port, and you can switch it off at any time. It remembers this flag and --slots. A code from malla nodes invite --convert-only implies it, and gives no secret. A node that has files first moves them to the others."`
@@ -253,7 +254,7 @@ func (c serveCmd) config(version string) (node.Config, error) {
 	}
 	cfg := node.Defaults()
 	cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise, cfg.Data = c.HTTP, c.Gossip, c.Peer, c.Advertise, c.Data
-	cfg.TLSCert, cfg.TLSKey, cfg.Redirect, cfg.DLNA = c.TLSCert, c.TLSKey, c.Redirect, c.DLNA
+	cfg.TLSCert, cfg.TLSKey, cfg.Redirect, cfg.DLNA, cfg.NodeURL = c.TLSCert, c.TLSKey, c.Redirect, c.DLNA, c.NodeURL
 	cfg.JellyfinWeb, cfg.JellyfinHTTP, cfg.NoDiscovery = c.JellyfinWeb, c.JellyfinHTTP, c.NoDiscovery
 	cfg.TLSDomains, cfg.TLSEmail, cfg.TLSACME = trimmed(c.TLSDomain), c.TLSEmail, c.TLSACME
 	cfg.Timing.Network = node.Network(c.RaftTiming)
