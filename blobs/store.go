@@ -10,7 +10,7 @@ var (
 	// ErrNotFound means that a chunk is not in this store. Another node may have it.
 	ErrNotFound = errors.New("chunk not found")
 	// ErrCorrupt means that a chunk's bytes do not match its Ref.
-	ErrCorrupt = errors.New("chunk damaged: its bytes do not match its name")
+	ErrCorrupt = errors.New("chunk corrupt: its bytes do not match its name")
 	// ErrTooLarge means that a chunk exceeds ChunkSize or a blob exceeds MaxBlobSize.
 	ErrTooLarge = errors.New("too large")
 	// ErrUnavailable means that too few nodes were reachable to store the required copies or to

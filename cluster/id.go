@@ -37,7 +37,7 @@ func LoadOrCreateID(dir string) (state.NodeID, error) {
 	}
 	id := strings.TrimSpace(string(text))
 	if !idPattern.MatchString(id) {
-		return "", fmt.Errorf("the file %s is damaged: want 32 hex digits", path)
+		return "", fmt.Errorf("the file %s is corrupt: want 32 hex digits", path)
 	}
 	return state.NodeID(id), nil
 }
@@ -101,7 +101,7 @@ func readGeneration(dir string) (uint64, error) {
 	}
 	generation, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("the file %s is damaged: want a number", generationPath(dir))
+		return 0, fmt.Errorf("the file %s is corrupt: want a number", generationPath(dir))
 	}
 	return generation, nil
 }

@@ -85,7 +85,7 @@ func (a *raftNode) open(cfg *Config, disk *raftlog.Disk) error {
 		return err
 	}
 	for _, path := range aside {
-		cfg.Logger.Warn("moved aside a damaged snapshot that is not needed", "path", path)
+		cfg.Logger.Warn("moved aside a corrupt snapshot that is not needed", "path", path)
 	}
 	log, err := raftlog.Open(disk, a.needsFollower, a.fsm.fail)
 	if err != nil {
@@ -120,7 +120,7 @@ func (a *raftNode) read(cfg *Config) (err error) {
 	if a.status == joined { // otherwise the logs moved aside may still be needed
 		gone, err := raftlog.PruneAside(cfg.Dir, time.Now())
 		if len(gone) > 0 {
-			cfg.Logger.Info("removed old damaged logs that were moved aside", "paths", gone, "err", err)
+			cfg.Logger.Info("removed old corrupt logs that were moved aside", "paths", gone, "err", err)
 		}
 	}
 	return nil

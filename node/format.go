@@ -62,7 +62,7 @@ func readFormat(data string) (number int, version string, err error) {
 	}
 	line, _, _ := strings.Cut(string(text), "\n")
 	if n, _ := fmt.Sscan(line, &number, &version); n == 0 || number < 1 {
-		return 0, "", fmt.Errorf("the file %s is damaged: it must contain a number; delete it if no newer version of malla has run here", formatPath(data))
+		return 0, "", fmt.Errorf("the file %s is corrupt: it must contain a number; delete it if no newer version of malla has run here", formatPath(data))
 	}
 	return number, version, nil
 }
@@ -75,7 +75,7 @@ func checkFormat(data string, known int) error {
 		return err
 	}
 	return fmt.Errorf(
-		"a newer version of malla, %s, wrote the data in %s, and this version cannot read it; nothing is damaged: start that version or a later one. "+
+		"a newer version of malla, %s, wrote the data in %s, and this version cannot read it; nothing is corrupt: start that version or a later one. "+
 			"To downgrade, restore a backup from before the upgrade (malla restore --help) or, if the other nodes run this version, start with an empty data directory",
 		version, data)
 }

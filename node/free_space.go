@@ -64,7 +64,7 @@ func (n *Node) resultFits(input blobs.Ref, least convert.Demand) error {
 	if least.Others > 0 {
 		others = fmt.Sprintf(", or log in to a node with more. The other nodes together need %s", humanize.Bytes(uint64(least.Others)))
 	}
-	return state.Errorf(state.Full, "making the result needs at least %s of free space besides the source on the node that joins the segments, "+
+	return state.Errorf(state.Full, "making the result needs at least %s of free space besides the source on the node that merges the segments, "+
 		"which has %s: free some, or leave out tracks%s", humanize.Bytes(need), humanize.Bytes(free), others)
 }
 

@@ -40,12 +40,12 @@ func (l *losses) NoteLost(ctx context.Context, lost, found []blobs.Ref) {
 	files, made := l.classify(view, lost)
 	for some := range slices.Chunk(files, maxBlobsPerEntry) {
 		if l.propose(ctx, state.MarkLost{Blobs: some, At: time.Now().UTC()}) {
-			l.log.Error("files are damaged: some of their data is missing on every node; run malla lost to list them", "files", len(some))
+			l.log.Error("files are lost: some of their data is missing on every node; run malla lost to list them", "files", len(some))
 		}
 	}
 	for some := range slices.Chunk(found, maxBlobsPerEntry) {
 		if l.propose(ctx, state.MarkFound{Blobs: some}) {
-			l.log.Info("files are no longer damaged: their data was found, or they were deleted", "files", len(some))
+			l.log.Info("files are no longer lost: their data was found, or they were deleted", "files", len(some))
 		}
 	}
 	for _, cmd := range made {
@@ -94,7 +94,7 @@ func (l *losses) propose(ctx context.Context, cmd state.Command) bool {
 	defer cancel()
 	_, err := l.proposer.Propose(ctx, cmd)
 	if err != nil {
-		l.log.Debug("cannot record damaged files yet", "err", err)
+		l.log.Debug("cannot record lost files yet", "err", err)
 	}
 	return err == nil
 }

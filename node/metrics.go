@@ -193,8 +193,8 @@ var allMetrics = []metric{
 
 	gauge("malla_chunks", "Chunks on this disk.", func(r metricValues) float64 { return float64(r.Chunks) }),
 	gauge("malla_chunks_bytes", "Total size of the chunks on this disk.", func(r metricValues) float64 { return float64(r.Bytes) }),
-	counter("malla_chunks_damaged_total", "Chunks on this disk that were found damaged.", func(r metricValues) float64 { return float64(r.Damaged) }),
-	counter("malla_chunks_healed_total", "Damaged chunks that were repaired with a copy from another node.",
+	counter("malla_chunks_damaged_total", "Chunks on this disk that were found corrupt.", func(r metricValues) float64 { return float64(r.Damaged) }),
+	counter("malla_chunks_healed_total", "Corrupt chunks that were repaired with a copy from another node.",
 		func(r metricValues) float64 { return float64(r.Healed) }),
 	gauge("malla_chunks_unnamed", "Unused chunks on this disk that may soon be deleted.", func(r metricValues) float64 { return float64(r.Unnamed) }),
 	counter("malla_collected_chunks_total", "Unused chunks that were deleted.", func(r metricValues) float64 { return float64(r.Collected) }),
@@ -217,7 +217,7 @@ var allMetrics = []metric{
 	gauge("malla_copies_lacked", "Copies of each file that cannot be stored because nodes are offline, full or failing. The same on every node.",
 		func(r metricValues) float64 { return float64(r.missingCopies) }),
 
-	gauge("malla_files_lost", "Damaged files: some of their data is missing on every node. The same on every node.",
+	gauge("malla_files_lost", "Lost files: some of their data is missing on every node. The same on every node.",
 		func(r metricValues) float64 { return float64(r.lost) }),
 
 	gauge("malla_repair_left_chunks", "Chunks that still have to be copied to this disk, or off it if it is being emptied.",

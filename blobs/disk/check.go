@@ -121,7 +121,7 @@ func (c *checker) list() (refs []blobs.Ref, err error) {
 		case dir == "staging" || file == ScrubFile+".new":
 			c.incomplete(file)
 		case dir == "quarantine":
-			c.addFinding(blobs.Finding{Kind: blobs.FoundQuarantined, File: file, Text: "found damaged earlier"})
+			c.addFinding(blobs.Finding{Kind: blobs.FoundQuarantined, File: file, Text: "found corrupt earlier"})
 		case filepath.Dir(dir) == "chunks":
 			ref, err := blobs.ParseRef(filepath.Base(dir) + name)
 			if err != nil || !d.Type().IsRegular() {

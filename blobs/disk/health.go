@@ -175,7 +175,7 @@ func (s *Store) Watch(ctx context.Context) error {
 	for now := range retry.Ticks(ctx, probeBrokenEvery) {
 		if now.Sub(cleared) >= clearEvery {
 			if err := s.clearQuarantine(ctx, now); err != nil {
-				s.log.Info("could not remove old damaged chunks", "err", err)
+				s.log.Info("could not remove old corrupt chunks", "err", err)
 			}
 			cleared = now
 		}

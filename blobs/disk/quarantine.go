@@ -94,7 +94,7 @@ func (s *Store) quarantine(ref blobs.Ref, info os.FileInfo, cause error) error {
 	}
 	unlock()
 	s.health.markDamaged(ref)
-	s.log.Error("damaged chunk moved to quarantine", "ref", ref.String(), "cause", cause, "err", err)
+	s.log.Error("corrupt chunk moved to quarantine", "ref", ref.String(), "cause", cause, "err", err)
 	return errors.Join(corrupt, err)
 }
 

@@ -46,7 +46,7 @@ func (s *Store) clearQuarantine(ctx context.Context, now time.Time) error {
 		if err := os.Remove(k.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return s.fault(err)
 		}
-		s.log.Info("removed an old damaged copy of an intact chunk", "ref", ref.String())
+		s.log.Info("removed an old corrupt copy of an intact chunk", "ref", ref.String())
 	}
 	return nil
 }

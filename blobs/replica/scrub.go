@@ -126,7 +126,7 @@ func (s *scrub) pass(ctx context.Context) error {
 	})
 	s.save()
 	st := s.currentStatus()
-	s.r.cfg.Logger.Info("scrub finished: checked every chunk on this disk", "began", at.Started, "chunks", st.Chunks, "damaged", st.Damaged)
+	s.r.cfg.Logger.Info("scrub finished: checked every chunk on this disk", "began", at.Started, "chunks", st.Chunks, "corrupt", st.Damaged)
 	return ctx.Err()
 }
 

@@ -174,7 +174,7 @@ func (s *Store) get(id string) (*upload, error) {
 	}
 	switch {
 	case errors.Is(err, errBadEntry):
-		s.cfg.Logger.Warn("the journal of an upload is damaged", "upload", id)
+		s.cfg.Logger.Warn("the journal of an upload is corrupt", "upload", id)
 		return nil, ErrNotFound
 	case errors.Is(err, os.ErrNotExist):
 		return nil, ErrNotFound

@@ -120,7 +120,7 @@ func (b *recordBlock) read(at, length int) string {
 	text := make([]byte, length)
 	_, err := b.spilled.ReadAt(text, int64(at))
 	if err == nil && !checksumValid(text) {
-		err = errors.New("it is damaged")
+		err = errors.New("it is corrupt")
 	}
 	if err != nil {
 		b.owner.fail(err)

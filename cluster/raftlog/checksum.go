@@ -30,7 +30,7 @@ func entryChecksum(l *raft.Log) []byte {
 // verifyChecksum returns an error if the entry read from index is not the one that was written.
 func verifyChecksum(index uint64, l *raft.Log) error {
 	if l.Index != index || len(l.Extensions) > 0 && !bytes.Equal(l.Extensions, entryChecksum(l)) {
-		return fmt.Errorf("entry %d: log entry damaged: checksum", index)
+		return fmt.Errorf("entry %d: log entry corrupt: checksum", index)
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ import (
 
 // ErrDamaged means that the log, journal or a snapshot is corrupted. The error that wraps it names
 // the file.
-var ErrDamaged = errors.New("damaged")
+var ErrDamaged = errors.New("corrupt")
 
 // RepairHint tells the user how to repair a damaged log.
 const RepairHint = "start this node once with --rejoin: it moves its log aside, gets a new copy from the other nodes, and keeps its files; if there is no other node, restore a backup (malla restore --help)"
@@ -327,7 +327,7 @@ func checkSnapshots(dir string, begins, ends uint64) (aside []string, err error)
 	for _, name := range broken {
 		to := filepath.Join(dir, snapshotAsidePrefix+name.id)
 		if err := os.Rename(filepath.Join(where, name.id), to); err != nil {
-			return aside, fmt.Errorf("move a damaged snapshot aside: %w", err)
+			return aside, fmt.Errorf("move a corrupt snapshot aside: %w", err)
 		}
 		aside = append(aside, to)
 	}

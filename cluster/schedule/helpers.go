@@ -12,7 +12,7 @@ import (
 // so a helper never decides that a job fails.
 const lentFailures = 2
 
-// ReasonNotLent is the reason of an attempt after which only members may run the task.
+// ReasonNotLent is the reason of an attempt after which only members may run the task. Nodes of all releases compare its text.
 const ReasonNotLent = "the segments from convert-only nodes could not be joined, so storing nodes make them again"
 
 // MayLend reports whether a helper may run a task itself.

@@ -19,7 +19,7 @@ type Command interface {
 }
 
 // ErrDamaged means that a log entry is corrupt.
-var ErrDamaged = errors.New("log entry damaged")
+var ErrDamaged = errors.New("log entry corrupt")
 
 // envelope wraps a command in the log. It follows four bytes of CRC32C, because the log file has no
 // checksums of its own. Its format never changes: every version must be able to refuse commands

@@ -10,7 +10,7 @@ func (v *View) InputProblem(j *Job) string {
 		return ""
 	}
 	if m = v.ParentOf(m); !v.LostSince(m).IsZero() {
-		return "the file is damaged, because parts of it are missing from all disks: upload it again"
+		return "the file is lost, because parts of it are missing from all disks: upload it again"
 	}
 	if m.storedInMesh() {
 		return ""

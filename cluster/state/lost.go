@@ -122,7 +122,7 @@ func (v *View) CheckIntact(m *Media) error {
 		return err
 	}
 	if since := v.LostSince(m); !since.IsZero() {
-		return Errorf(Conflict, "this file has been damaged since %s because parts of it are missing from all disks: upload the original again to repair it",
+		return Errorf(Conflict, "this file has been lost since %s because parts of it are missing from all disks: upload the original again to repair it",
 			since.Format(time.DateOnly))
 	}
 	return nil

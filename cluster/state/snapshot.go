@@ -47,7 +47,7 @@ const (
 
 // ErrSnapshot means that a snapshot is damaged or has an unknown format. An unsupported format
 // level is [ErrTooOld] instead.
-var ErrSnapshot = errors.New("snapshot damaged")
+var ErrSnapshot = errors.New("snapshot corrupt")
 
 // anyTable is a table with any record type.
 type anyTable interface {

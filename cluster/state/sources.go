@@ -231,7 +231,7 @@ func (t *tx) checkCopiesUnneeded(s *Source) error {
 		}
 	}
 	if gone > 0 {
-		return Errorf(Conflict, "%d files are missing from this folder, and the mesh has the only copies: delete them first, also from the trash", gone)
+		return Errorf(Conflict, "the mesh has the only copies of files that are missing from this folder (%d): delete them first, also from the trash", gone)
 	}
 	return nil
 }

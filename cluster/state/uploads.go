@@ -128,7 +128,7 @@ func (c BeginUpload) apply(t *tx) (string, error) {
 	default:
 		now := uploads.Count(t.records, "owner", key(string(c.Owner)))
 		if most, limited := t.view().LimitsOf(c.Owner).Uploads.Max(); limited && int64(now) >= most {
-			return "", Errorf(Full, "you may have at most %d unfinished uploads at the same time: finish or cancel one", most)
+			return "", Errorf(Full, "you have reached your limit of unfinished uploads (%d): finish or cancel one", most)
 		}
 		if err := t.checkByteQuota(c.Owner, c.Size); err != nil {
 			return "", err

@@ -72,7 +72,7 @@ func OpenKeyring(dir string, given Secret) (k *Keyring, outdated bool, err error
 	}
 	on, err := decodeKeyring(text)
 	if err != nil {
-		return nil, false, fmt.Errorf("the file %s is damaged (%w): move it away, and give this node the mesh's secret with --secret-file", path, err)
+		return nil, false, fmt.Errorf("the file %s is corrupt (%w): move it away, and give this node the mesh's secret with --secret-file", path, err)
 	}
 	k.keyringState = on
 	switch {
@@ -100,7 +100,7 @@ func StoredSecret(dir string) (Secret, error) {
 	}
 	on, err := decodeKeyring(text)
 	if err != nil {
-		return Secret{}, fmt.Errorf("the file %s is damaged: %w", path, err)
+		return Secret{}, fmt.Errorf("the file %s is corrupt: %w", path, err)
 	}
 	return on.current, nil
 }

@@ -31,7 +31,7 @@ func LoadOrCreateKey(path string) (ed25519.PrivateKey, error) {
 	}
 	seed, err := hex.DecodeString(strings.TrimSpace(text))
 	if err != nil || len(seed) != ed25519.SeedSize {
-		return nil, fmt.Errorf("the file %s is damaged: want %d hex digits", path, 2*ed25519.SeedSize)
+		return nil, fmt.Errorf("the file %s is corrupt: want %d hex digits", path, 2*ed25519.SeedSize)
 	}
 	return ed25519.NewKeyFromSeed(seed), nil
 }

@@ -146,7 +146,7 @@ groups:
         expr: increase(malla_chunks_damaged_total{job="malla"}[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} damaged chunks on the disk of {{ $labels.node }} in a day"
+          summary: "{{ $value | humanize }} corrupt chunks on the disk of {{ $labels.node }} in a day"
           description: "They were moved to blobs/quarantine and restored from another node (malla_chunks_healed_total). If there are more than a few, replace the disk."
 
       - alert: MallaCertificateEnds

@@ -59,7 +59,7 @@ func (f Finding) String() string {
 		}
 		return fmt.Sprintf("%s %s%s%s: start %s again, or %s", who, what, lasting(f.For), f.risks(), them, f.giveUp(them))
 	case FoundLost:
-		return fmt.Sprintf("%s damaged (%s): parts are missing from all disks. Run malla lost for a list and advice",
+		return fmt.Sprintf("%s lost (%s): parts are missing from all disks. Run malla lost for a list and advice",
 			numberOf(f.Count, "file is", "files are"), humanize.Bytes(uint64(f.Bytes)))
 	case FoundDisk:
 		return disks + " failing or read-only: repair or replace " + them + "; the other nodes replicate " + its + " files"

@@ -180,6 +180,14 @@ type Task struct {
 	PhaseProgress float64 `json:"phase_progress,omitzero"` // 0 to 100
 }
 
+// KindName returns what people call the task's kind.
+func (t Task) KindName() string {
+	if t.Kind == string(state.Assembly) {
+		return "merge"
+	}
+	return t.Kind
+}
+
 // Attempt is an unsuccessful attempt to run a task.
 type Attempt struct {
 	Number int       `json:"number"`

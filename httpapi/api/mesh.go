@@ -24,7 +24,7 @@ type Worker struct {
 	Disk        string  `json:"disk,omitempty"` // full or broken: the disk accepts no files; empty: healthy
 	// state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
 	Log     string `json:"log,omitempty"`
-	Damaged uint64 `json:"damaged_chunks,omitzero"` // damaged chunks found on its disk since it started
+	Damaged uint64 `json:"damaged_chunks,omitzero"` // corrupt chunks found on its disk since it started
 
 	Availability
 
@@ -139,7 +139,7 @@ type NodeStatus struct {
 	Freeing   uint64    `json:"freeing,omitzero"`    // if the disk is full: unused bytes that will be deleted
 	FreeIn    uint64    `json:"free_in,omitzero"`    // maximum seconds until they are deleted
 	Waits     Waits     `json:"waits,omitempty"`     // what a draining node is waiting for
-	Damaged   uint64    `json:"damaged,omitzero"`    // chunks found damaged on its disk since it started
+	Damaged   uint64    `json:"damaged,omitzero"`    // chunks found corrupt on its disk since it started
 	NetRx     uint64    `json:"net_rx,omitzero"`     // bytes per second
 	NetTx     uint64    `json:"net_tx,omitzero"`     // bytes per second
 	Latency   float64   `json:"latency,omitzero"`    // round trip from the node that answers, in seconds
@@ -229,7 +229,7 @@ type LostFile struct {
 	Owner  string    `json:"owner"` // name of the account
 	Size   int64     `json:"size"`  // bytes
 	SHA256 string    `json:"sha256"`
-	LostAt time.Time `json:"lost_at"` // when the damage was detected
+	LostAt time.Time `json:"lost_at"` // when the loss was detected
 }
 
 // LostFiles lists the first damaged files, with totals.

@@ -37,7 +37,7 @@ const (
 )
 
 // ErrDamaged reports that a file is not a backup, or is corrupt or incomplete.
-var ErrDamaged = errors.New("backup damaged")
+var ErrDamaged = errors.New("backup corrupt")
 
 // A Header describes the origin of a backup.
 type Header struct {

@@ -41,7 +41,7 @@ func (c AppsListCmd) Run(env *Env, s *session) error {
 		return err
 	}
 	all = slices.DeleteFunc(all, func(x api.ScriptToken) bool { return !slices.Contains(x.Scopes, "apps") })
-	rows := [][]string{{"NAME", "FILES", "SINCE", "LAST USED"}}
+	rows := [][]string{{"NAME", "FILES", "CREATED", "LAST USED"}}
 	for _, x := range all {
 		files := "reads"
 		if slices.Contains(x.Scopes, "files") {

@@ -13,7 +13,7 @@ import (
 type AuditCmd struct {
 	AtNode
 	User  string `arg:"" optional:"" help:"Show only entries by or about this user."`
-	Kind  string `placeholder:"KIND" help:"Show only this kind of event, such as role_changed or sign_in_failed (the WHAT column, with _ for spaces)."`
+	Kind  string `placeholder:"KIND" help:"Show only this kind of event, such as role_changed or sign_in_failed (the EVENT column, with _ for spaces)."`
 	Since string `default:"7d" help:"Show entries since this time: 7d, 12h, or a date such as 2027-01-31."`
 	Limit int    `default:"100" help:"Maximum number of entries."`
 }
@@ -48,7 +48,7 @@ func (c AuditCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"WHEN", "WHAT", "BY", "TO", "FROM", "DETAILS"}}
+	rows := [][]string{{"TIME", "EVENT", "USER", "TARGET", "ADDRESS", "DETAILS"}}
 	for _, d := range deeds {
 		details := d.What
 		if d.Count > 1 {

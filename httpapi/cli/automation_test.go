@@ -44,7 +44,7 @@ func TestAutomationCommands(t *testing.T) {
 		prints("1 file of", "rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--dry-run")
 		rule := s.ok("rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--limit", "1GB")[:6]
 		nodetest.Eventually(t, "the rule has made a version", func() error {
-			if out := s.ok("rules", "show", rule); !strings.Contains(out, "1 versions") {
+			if out := s.ok("rules", "show", rule); !strings.Contains(out, "1 version,") {
 				return fmt.Errorf("got %q", out)
 			}
 			return nil

@@ -9,11 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"malla/blobs"
 	"malla/httpapi/api"
 	"malla/httpapi/backup"
+	"malla/httpapi/cli/screen"
 )
 
 // BackupCmd creates or verifies a backup of the mesh.
@@ -118,7 +117,7 @@ func (c BackupCmd) check(env *Env) error {
 type missingChunksError struct{ missing []blobs.Ref }
 
 func (l *missingChunksError) Error() string {
-	return fmt.Sprintf("the backup is complete except for %d chunks that no node has, such as %s", len(l.missing), l.missing[0])
+	return fmt.Sprintf("the backup is complete except for %s that no node has, such as %s", screen.Count(len(l.missing), "chunk"), l.missing[0])
 }
 
 // read verifies a backup while copying it to w, and prints a summary.
@@ -140,7 +139,7 @@ func (c BackupCmd) read(env *Env, from io.Reader, w io.Writer) error {
 	} else {
 		what := "no files"
 		if h.Files {
-			what = fmt.Sprintf("%s chunks (%s)", humanize.Comma(end.Chunks), size(end.Bytes))
+			what = fmt.Sprintf("%s (%s)", screen.Count(end.Chunks, "chunk"), size(end.Bytes))
 		}
 		_, err = fmt.Fprintf(env.Stderr, "mesh %s at %s, state %d, by malla %s: %s; %s\n",
 			h.Mesh, h.At.Local().Format(time.DateTime), h.Index, h.Version, what, completeness(end))

@@ -82,7 +82,7 @@ func TestBackupCommand(t *testing.T) {
 	}
 	whole = aBackup(t, true)
 	sent = len(whole)
-	s.fails(exit.Failed, "complete except for 1 chunks", "backup", "-o", again)
+	s.fails(exit.Failed, "complete except for 1 chunk ", "backup", "-o", again)
 	if got, err := os.ReadFile(again); err != nil || !bytes.Equal(got, whole) {
 		t.Errorf("what the mesh has was not saved: %v", err)
 	}

@@ -333,8 +333,8 @@ func TestTrashCommands(t *testing.T) {
 			!strings.Contains(said, "In the trash until 2") {
 			t.Errorf("rm: %d, %q, %q, want code 0 and out \"deleted song.wav\\n\" and \"In the trash until 2\" in said", code, out, said)
 		}
-		if out := s.ok("trash"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "GOES") {
-			t.Errorf("trash: %q, want \"song.wav\" and \"GOES\" in it", out)
+		if out := s.ok("trash"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "EXPIRES") {
+			t.Errorf("trash: %q, want \"song.wav\" and \"EXPIRES\" in it", out)
 		}
 		s.ok("put", nodetest.File(t, "song.wav", tone(1, 220)))
 		if out, want := s.ok("trash", "restore", "song.wav"), "restored song (2).wav\n"; out != want {

@@ -13,6 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // ConvertCmd converts one or more files with the same options.
@@ -260,7 +261,7 @@ func progressDetails(j api.Job) []string {
 		words = append(words, "number "+strconv.Itoa(j.QueuePosition)+" in the queue")
 	}
 	if j.Segments > 0 && !j.Ended() {
-		words = append(words, fmt.Sprintf("%d of %d segments", j.SegmentsDone, j.Segments))
+		words = append(words, fmt.Sprintf("%d of %s", j.SegmentsDone, screen.Count(j.Segments, "segment")))
 	}
 	if j.Speed > 0 {
 		words = append(words, fmt.Sprintf("%.1fx", j.Speed))

@@ -5,10 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"malla/httpapi/api"
 	"malla/httpapi/cli/console"
+	"malla/httpapi/cli/screen"
 )
 
 // DrainCmd moves all files off a node.
@@ -102,7 +101,7 @@ func (c DrainCmd) print(env *Env, state api.Draining, what string) error {
 
 // remainingText describes how much a node still has to copy.
 func remainingText(r *api.Repair) string {
-	words := []string{humanize.Comma(int64(r.Chunks)) + " chunks", size(int64(r.Bytes)) + " left"}
+	words := []string{screen.Count(int64(r.Chunks), "chunk"), size(int64(r.Bytes)) + " left"}
 	if r.Seconds > 0 {
 		words = append(words, "about "+(time.Duration(r.Seconds)*time.Second).String())
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 	filesync "malla/httpapi/cli/sync"
 	"malla/httpapi/migrate"
 )
@@ -101,8 +102,8 @@ func (d *importResult) printSummary(env *Env) {
 	for _, n := range d.Found {
 		found += n
 	}
-	fmt.Fprintf(env.Stdout, "%s has %s. %d of them are in your library. Updated: %d items, %d playlists.\n",
-		sanitize(d.Program), fileCount(d.Files), found, d.Changed, d.Playlists)
+	fmt.Fprintf(env.Stdout, "%s has %s. In your library: %d. Updated: %s, %s.\n",
+		sanitize(d.Program), fileCount(d.Files), found, screen.Count(d.Changed, "item"), screen.Count(d.Playlists, "playlist"))
 	if len(d.Missing) == 0 {
 		return
 	}

@@ -124,7 +124,7 @@ func (c NodesInviteCmd) list(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "BY", "USES", "ENDS", "FOR"}}
+	rows := [][]string{{"ID", "CREATED BY", "USES", "EXPIRES", "TYPE"}}
 	for _, x := range all {
 		kind := map[bool]string{false: "storing nodes", true: "convert-only nodes"}[x.ConvertOnly]
 		rows = append(rows, []string{x.ID[:min(shownID, len(x.ID))], cmp.Or(x.By, "(--data)"), strconv.Itoa(x.Uses), formatTime(x.ExpiresAt), kind})

@@ -60,7 +60,7 @@ func printJob(w io.Writer, j api.Job) error {
 		return err
 	}
 	fmt.Fprintln(w)
-	rows := [][]string{{"SEGMENT", "KIND", "STATE", "DONE", "NODE", "ATTEMPT", "TOOK", "REMARKS"}}
+	rows := [][]string{{"SEGMENT", "KIND", "STATE", "DONE", "NODE", "ATTEMPT", "DURATION", "NOTES"}}
 	for _, k := range j.Tasks {
 		rows = append(rows, taskRow(j, k))
 	}
@@ -106,7 +106,7 @@ func jobFacts(j api.Job) [][]string {
 		add("Note", note.Text)
 	}
 	add("Incomplete", outcome.FlawsOf(j).Text())
-	add("Asked", formatTime(j.CreatedAt))
+	add("Created", formatTime(j.CreatedAt))
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))
 	}
@@ -150,7 +150,7 @@ func taskRow(j api.Job, k api.Task) []string {
 		remarks = append(remarks, fmt.Sprintf("attempt %d on %s %s: %s", try.Number, try.Node, try.Cause, try.Reason))
 	}
 	return []string{
-		segment, k.Kind, k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt),
+		segment, k.KindName(), k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt),
 		formatSeconds(k.Took), strings.Join(remarks, "; "),
 	}
 }

@@ -98,7 +98,7 @@ func (s *session) withRefs(ctx context.Context, jobs ...api.Job) []api.Job {
 }
 
 func jobRows(jobs []api.Job) [][]string {
-	rows := [][]string{{"JOB", "FILE", "TO", "STATUS", "DONE", "NODE", "TOOK", "OUTPUT"}}
+	rows := [][]string{{"JOB", "FILE", "FORMAT", "STATUS", "DONE", "NODE", "DURATION", "OUTPUT"}}
 	for _, j := range jobs {
 		took, node, output := "", j.WorkerID, j.OutputFile
 		if j.Duration != nil {

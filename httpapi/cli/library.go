@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/cli/fileref"
+	"malla/httpapi/cli/screen"
 	"malla/node/library"
 )
 
@@ -201,7 +202,7 @@ func (c ShareCmd) Run(env *Env, s *session) error {
 		link, beside = shared.Page, ""
 	}
 	fmt.Fprintln(env.Stdout, link)
-	_, err = fmt.Fprintf(env.Stderr, "The link expires in %d minutes, at %s.%s\n", shared.ExpiresIn, formatTime(shared.ExpiresAt), beside)
+	_, err = fmt.Fprintf(env.Stderr, "The link expires in %s, at %s.%s\n", screen.Count(shared.ExpiresIn, "minute"), formatTime(shared.ExpiresAt), beside)
 	s.warnIfLoopback(env, link)
 	return err
 }

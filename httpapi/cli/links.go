@@ -15,6 +15,7 @@ import (
 
 	"malla/blobs/files"
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // LinksCmd manages public links.
@@ -49,7 +50,7 @@ func (c LinksListCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "OPENS", "UNTIL", "USED", "LAST", "PASSWORD"}}
+	rows := [][]string{{"ID", "TARGET", "EXPIRES", "USES", "LAST USED", "PASSWORD"}}
 	for _, l := range links {
 		used, until, password := strconv.Itoa(l.Used), "never expires", ""
 		if l.Downloads > 0 {
@@ -234,7 +235,7 @@ func termsOf(l api.Share) string {
 		text = "The link expires at " + formatTime(l.ExpiresAt)
 	}
 	if l.Downloads > 0 {
-		text += fmt.Sprintf(", and allows %d downloads", l.Downloads)
+		text += ", and allows " + screen.Count(l.Downloads, "download")
 	}
 	if l.Embed {
 		text += ". Other sites can embed it"

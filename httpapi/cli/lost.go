@@ -13,7 +13,7 @@ type LostCmd struct {
 
 // Help is shown by --help.
 func (LostCmd) Help() string {
-	return `Lists damaged files in your library: parts of them are missing from all disks of the
+	return `Lists lost files in your library: parts of them are missing from all disks of the
 mesh. Administrators see the files of all users. To repair them:
 
 - You have the original: upload it again (malla put). Links and playlists then work
@@ -43,11 +43,11 @@ func (c LostCmd) Run(env *Env, s *session) error {
 	if err := table(env.Stdout, rows); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(env.Stderr, "%s, %s. To repair them, see: malla lost --help\n", fileCount(lost.Total), size(lost.Bytes))
+	_, err = fmt.Fprintf(env.Stderr, "%s, %s. For repairs, see: malla lost --help\n", fileCount(lost.Total), size(lost.Bytes))
 	return err
 }
 
-// lost returns the user's damaged files, or those of all users for an administrator.
+// lost returns the user's lost files, or those of all users for an administrator.
 func (s *session) lost(env *Env) (api.LostFiles, error) {
 	me, err := s.Me(env.ctx)
 	if err != nil {

@@ -33,7 +33,7 @@ func (c PresetsListCmd) Run(env *Env, s *session) error {
 		return err
 	}
 	sources := map[string]string{api.BuiltInPreset: "built in", api.SharedPreset: "administrator", api.OwnPreset: "you"}
-	rows := [][]string{{"NAME", "FROM", "FORMAT", "OPTIONS"}}
+	rows := [][]string{{"NAME", "SOURCE", "FORMAT", "OPTIONS"}}
 	for _, p := range all {
 		rows = append(rows, []string{p.Name, sources[p.Source], p.Format, string(p.Options)})
 	}

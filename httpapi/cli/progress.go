@@ -5,8 +5,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"malla/httpapi/cli/console"
 	"malla/httpapi/cli/screen"
 )
@@ -46,7 +44,7 @@ func (p *Progress) Show(format string, args ...any) {
 
 // Chunks shows the number of chunks and bytes done.
 func (p *Progress) Chunks(done, bytes int64) {
-	p.Show("%s chunks, %s", humanize.Comma(done), size(bytes))
+	p.Show("%s, %s", screen.Count(done, "chunk"), size(bytes))
 }
 
 // End clears the line on a terminal.

@@ -33,7 +33,7 @@ func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
 		s.ok("rules", "add", "music-archive", "--folder", "/", "--replace", "--yes")
 		s.ok("rules", "add", "podcast", "--folder", "/")
 		nodetest.Eventually(t, "the song is replaced and has a version", func() error {
-			if out := s.ok("trash") + s.ok("rules"); !strings.Contains(out, "a.wav") || !strings.Contains(out, "1 versions") {
+			if out := s.ok("trash") + s.ok("rules"); !strings.Contains(out, "a.wav") || !strings.Contains(out, "1 version,") {
 				return fmt.Errorf("got %q", out)
 			}
 			return nil

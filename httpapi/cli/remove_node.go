@@ -144,7 +144,7 @@ directory. For administrators.
 A convert-only node may be running: it loses its access at once.
 
 After malla recover or malla restore, it also stops the wait for an old node that has not
-returned. The mesh reports files as damaged only when no old node can still supply them.
+returned. The mesh reports files as lost only when no old node can still supply them.
 
     malla nodes forget attic
     malla nodes forget attic --force     # loses files that only it has`

@@ -11,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"malla/httpapi/api"
+	"malla/httpapi/cli/screen"
 )
 
 // RulesCmd manages rules.
@@ -61,14 +62,14 @@ func ruleFiles(r api.Rule) string {
 	case r.Playlist != "":
 		return "playlist " + cmp.Or(r.PlaylistName, r.Playlist)
 	}
-	return fmt.Sprintf("next %d episodes", r.NextEpisodes)
+	return "next " + screen.Count(r.NextEpisodes, "episode")
 }
 
 func ruleResult(r api.Rule) string {
 	if r.Replace {
 		return fmt.Sprintf("%d replaced, %s saved", r.Replaced, size(r.Saved))
 	}
-	text := fmt.Sprintf("%d versions, %s", r.Versions, size(r.Bytes))
+	text := screen.Count(r.Versions, "version") + ", " + size(r.Bytes)
 	if r.MaxBytes > 0 {
 		text += " of " + size(r.MaxBytes)
 	}
@@ -78,10 +79,10 @@ func ruleResult(r api.Rule) string {
 func previewText(p api.RulePreview) string {
 	text := fileCount(p.Files) + " of " + size(p.InputBytes)
 	if p.Files > 0 {
-		text += fmt.Sprintf(" become roughly %s, in roughly %s", size(p.Bytes), formatDuration(max(1, p.Seconds)))
+		text += fmt.Sprintf(" would become roughly %s, in roughly %s", size(p.Bytes), formatDuration(max(1, p.Seconds)))
 	}
 	if p.OverLimit > 0 {
-		text += fmt.Sprintf("; %d more do not fit within the limit", p.OverLimit)
+		text += fmt.Sprintf("; %d more would exceed the limit", p.OverLimit)
 	}
 	if p.Waiting != "" {
 		text += ". " + sanitize(p.Waiting)

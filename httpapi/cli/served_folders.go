@@ -60,7 +60,7 @@ func (c FoldersListCmd) Run(env *Env, s *session) error {
 		fmt.Fprintln(env.Stderr, "No served folders. To add one, run: malla folders add DIR")
 		return nil
 	}
-	rows := [][]string{{"FOLDER", "NODE", "LIBRARY", "FILES", "COPIES", "LAST LOOK", "STATE"}}
+	rows := [][]string{{"FOLDER", "NODE", "LIBRARY", "FILES", "COPIES", "LAST SCAN", "STATE"}}
 	for _, f := range all {
 		rows = append(rows, []string{f.Dir, f.Node, f.Owner + "/" + f.As, strconv.Itoa(f.Files), strconv.Itoa(f.Copies), formatTime(f.LookedAt), stateOf(f)})
 	}

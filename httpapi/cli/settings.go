@@ -100,7 +100,7 @@ func printSettings(env *Env, now api.MeshSettings) error {
 	if err := json.Unmarshal(text, &values); err != nil {
 		return err
 	}
-	rows := [][]string{{"SETTING", "VALUE", "WHAT IT SAYS"}}
+	rows := [][]string{{"SETTING", "VALUE", "DESCRIPTION"}}
 	for _, s := range api.SettingFields() {
 		rows = append(rows, []string{setting(s).name(), setting(s).text(values[s.Name]), s.Help})
 	}

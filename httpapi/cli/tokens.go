@@ -44,7 +44,7 @@ func (c TokensListCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"NAME", "GOOD FOR", "SINCE", "ENDS", "LAST USED"}}
+	rows := [][]string{{"NAME", "SCOPES", "CREATED", "EXPIRES", "LAST USED"}}
 	for _, x := range all {
 		rows = append(rows, []string{x.Name, strings.Join(x.Scopes, ", "), formatTime(x.CreatedAt), orNever(x.ExpiresAt), orNever(x.UsedAt)})
 	}
@@ -134,7 +134,7 @@ func (c SessionsListCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(all)
 	}
-	rows := [][]string{{"ID", "WITH", "FROM", "SINCE", "LAST SEEN"}}
+	rows := [][]string{{"ID", "CLIENT", "ADDRESS", "STARTED", "LAST SEEN"}}
 	for _, x := range all {
 		seen := formatTime(x.SeenAt)
 		if x.Current {

@@ -41,7 +41,7 @@ func (c TrashListCmd) Run(env *Env) error {
 	}
 	defer printHeld(env, list)
 	known := indexTrash(list).known
-	rows := [][]string{{"NAME", "SIZE", "DELETED", "GOES", "ID"}}
+	rows := [][]string{{"NAME", "SIZE", "DELETED", "EXPIRES", "ID"}}
 	for _, m := range list.Items {
 		goes := formatTime(m.GoesAt)
 		if m.Held {

@@ -37,7 +37,7 @@ func (c UsageCmd) Run(env *Env, s *session) error {
 		return env.printJSON(u)
 	}
 	number := func(n int64) string { return strconv.FormatInt(n, 10) }
-	rows := [][]string{{"WHAT", "USED", "LIMIT", "LEFT"}}
+	rows := [][]string{{"RESOURCE", "USED", "LIMIT", "LEFT"}}
 	for _, row := range []struct {
 		what string
 		held api.Held

@@ -133,7 +133,7 @@ func (c UsersListCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"NAME", "ROLE", "FILES", "ROOM", "OF", "SINCE", "STATE"}}
+	rows := [][]string{{"NAME", "ROLE", "FILES", "STORAGE", "LIMIT", "CREATED", "STATE"}}
 	for _, u := range users {
 		state := accountStatus(u)
 		if u.House {
@@ -276,7 +276,7 @@ func (c UsersInviteCmd) list(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "NOTE", "ROLE", "BY", "ENDS", "PEOPLE", "SHARES"}}
+	rows := [][]string{{"ID", "NOTE", "ROLE", "CREATED BY", "EXPIRES", "PEOPLE", "SHARES"}}
 	for _, x := range all {
 		shares := ""
 		if x.Library {

@@ -128,7 +128,7 @@ func segmentsText(j api.Job) string {
 // writeTask writes one line for a task, followed by its earlier attempts and their output.
 func (l Presenter) writeTask(w *strings.Builder, number int, k *state.Task) {
 	wire := l.task(number, k)
-	fmt.Fprintf(w, "%4d %-9s %s\n", number, k.Kind, taskText(wire, l.now))
+	fmt.Fprintf(w, "%4d %-9s %s\n", number, wire.KindName(), taskText(wire, l.now))
 	for i, try := range k.Tries {
 		told := wire.Attempts[i]
 		fmt.Fprintf(w, "     attempt %d on %s: %s %s, after %s: %s\n", told.Number, printable(told.Node), told.Cause, logTime(told.Ended),

@@ -75,7 +75,7 @@ func (s *Server) Routes() endpoint.Group {
 					"For several files or outputs, the response has `jobs`.",
 				With: with{
 					openapi.Header(api.IdempotencyHeader, "For 24 hours, the same request with this key returns the same jobs"),
-					openapi.Query("keep_parts", "`true`, with `temporary`: a result that was joined from segments has one copy. If its node fails, retry the job", ""),
+					openapi.Query("keep_parts", "`true`, with `temporary`: a result that was merged from segments has one copy. If its node fails, retry the job", ""),
 					openapi.Query("one_of_many", "`true`: other files will keep the machines busy, so a short video is not split. A `batch` implies that", ""),
 				},
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)},
@@ -150,7 +150,7 @@ func (s *Server) Routes() endpoint.Group {
 				ID:   "retryJob",
 				Text: "Retry a conversion",
 				More: "Fails with 409 if the file belongs to another user and is no longer shared with you. " +
-					"A completed conversion with `keep_parts` joins its segments again, and gets a new result.",
+					"A completed conversion with `keep_parts` merges its segments again, and gets a new result.",
 			},
 		},
 		{

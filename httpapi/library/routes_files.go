@@ -59,7 +59,7 @@ func (s *Server) fileRoutes() endpoint.Group {
 					audiobookParam,
 					favouriteParam,
 					genreParam,
-					openapi.Query("lost", "`true`: only damaged files, parts of which are missing from all disks", false),
+					openapi.Query("lost", "`true`: only lost files, parts of which are missing from all disks", false),
 				},
 				Gives: api.MediaList{},
 			},

@@ -229,7 +229,7 @@ func (s *Server) Routes() []endpoint.Group {
 			Handle: s.handle(call.listLost),
 			Doc: doc{
 				ID:   "listLost",
-				Text: "List damaged files of all users",
+				Text: "List lost files of all users",
 				More: "Parts of these files are missing from all disks. The list is limited to 10,000 files, but `total` " +
 					"and `bytes` count all of them.",
 				Gives: api.LostFiles{},

@@ -104,7 +104,7 @@ var errUnreadable = errors.New("the file cannot be read")
 func (c call) listMissing(out *zip.Writer, names []string) error {
 	list, err := out.CreateHeader(&zip.FileHeader{Name: "MISSING FILES.txt", Method: zip.Store, Modified: c.Env.Now()})
 	if err == nil {
-		_, err = fmt.Fprintf(list, "These files are missing, changed or damaged, or their disk is not connected:\n\n%s\n", strings.Join(names, "\n"))
+		_, err = fmt.Fprintf(list, "These files are missing, changed or lost, or their disk is not connected:\n\n%s\n", strings.Join(names, "\n"))
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func Load(dir string) (m Membership, err error) {
 		return m, nil
 	}
 	if err == nil && (json.Unmarshal(text, &m) != nil || len(m.Mesh) != ed25519.PublicKeySize) {
-		err = fmt.Errorf("the file %s is damaged: delete it, and join again with a code from malla nodes invite --convert-only", membershipPath(dir))
+		err = fmt.Errorf("the file %s is corrupt: delete it, and join again with a code from malla nodes invite --convert-only", membershipPath(dir))
 	}
 	return m, err
 }

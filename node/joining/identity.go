@@ -43,7 +43,7 @@ func Load(data string) (id Identity, err error) {
 		return id, err
 	}
 	if json.Unmarshal(text, &id) != nil || id.Name == "" || id.HTTP == "" || id.Gossip == "" || id.Peer == "" {
-		return Identity{}, fmt.Errorf("the file %s is damaged: delete it, "+
+		return Identity{}, fmt.Errorf("the file %s is corrupt: delete it, "+
 			"and start the node once with its --name, --http, --gossip and --peer, and --advertise and --zone if it had them", identityPath(data))
 	}
 	return id, nil

@@ -55,7 +55,7 @@ func openJournal(path string, log *slog.Logger) (*journal, []entry, error) {
 		j.size += int64(len(line)) + 1
 		sum, body, _ := bytes.Cut(line, []byte(" "))
 		if string(sum) != checksum(body) {
-			log.Error("an offline change is damaged and was skipped", "file", path, "after", j.last)
+			log.Error("an offline change is corrupt and was skipped", "file", path, "after", j.last)
 			j.last++ // it may have been synced, so its number stays used
 			continue
 		}

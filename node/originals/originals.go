@@ -39,7 +39,7 @@ var (
 	ErrNameTaken    = errors.New("another file has the name that it would get")
 	ErrBusy         = errors.New("another malla command is working on it, or was less than ten minutes ago")
 	ErrNoResult     = errors.New("its smaller version has been changed, moved or deleted")
-	ErrOtherFile    = errors.New("the kept file has been changed or damaged")
+	ErrOtherFile    = errors.New("the kept file has changed or is corrupt")
 )
 
 // A Kept is the original of a file that was replaced.

@@ -192,7 +192,7 @@ func obstacleOf(err error) Obstacle {
 	case errors.Is(err, blobs.ErrFull):
 		return Obstacle{reasonFull, "the other nodes have no space for the file: free some, or add a node", false}
 	case errors.Is(err, blobs.ErrNotFound):
-		return Obstacle{reasonInvalid, "parts of the file are damaged or missing: upload it again, and discard this one", true}
+		return Obstacle{reasonInvalid, "parts of the file are corrupt or missing: upload it again, and discard this one", true}
 	}
 	return Obstacle{reasonUnavailable, "too few nodes can store the file at the moment", false}
 }

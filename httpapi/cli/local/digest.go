@@ -153,7 +153,7 @@ func ShortHash(texts ...string) string {
 }
 
 // ErrDamaged means that a download has the wrong hash.
-var ErrDamaged = errors.New("the download is damaged (SHA-256 mismatch): try again")
+var ErrDamaged = errors.New("the download is corrupt (SHA-256 mismatch): try again")
 
 // Verify returns [ErrDamaged] unless h, the hash of a download, is the wanted one in hex. An empty one fits any.
 func Verify(h hash.Hash, want string) error {

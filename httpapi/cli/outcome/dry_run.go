@@ -32,10 +32,10 @@ func CheckDryRuns(ctx context.Context, client *api.Client) error {
 func (r DryRun) Print(w io.Writer) error {
 	pieces := "in one piece"
 	if r.Segments > 0 {
-		pieces = fmt.Sprintf("in %d segments", r.Segments)
+		pieces = "in " + screen.Count(r.Segments, "segment")
 	}
 	fmt.Fprintln(w, screen.Printable(r.Source+" to "+cmp.Or(r.Destination, r.OutputFormat)+", "+pieces))
-	rows, numbers := [][]string{{"TRACK", "SOURCE", "ACTION", "BECAUSE"}}, map[string]int{}
+	rows, numbers := [][]string{{"TRACK", "SOURCE", "ACTION", "REASON"}}, map[string]int{}
 	for _, t := range r.Tracks {
 		numbers[t.Type]++
 		action := t.Action
@@ -67,7 +67,7 @@ func (r DryRun) diskText() string {
 	case r.OtherDisks == 0:
 		return "Disk space: about " + console.Size(r.Disk) + " besides the source."
 	}
-	return fmt.Sprintf("Disk space: about %s besides the source on the node that joins the segments, and %s on the others together.",
+	return fmt.Sprintf("Disk space: about %s besides the source on the node that merges the segments, and %s on the others together.",
 		console.Size(r.Disk), console.Size(r.OtherDisks))
 }
 

@@ -100,7 +100,7 @@ func (l *IncompleteList) Lines() (lines []string) {
 	case 1:
 		lines = []string{"Incomplete: 1 file. Keep its original."}
 	default:
-		lines = []string{"Incomplete: " + console.Files(l.Incomplete) + ". Keep their originals."}
+		lines = []string{"Incomplete: " + console.Files(l.Incomplete) + ". Keep the originals."}
 	}
 	bySource := func(a, b IncompleteResult) int { return strings.Compare(a.Source, b.Source) }
 	for _, result := range slices.SortedFunc(slices.Values(l.Listed), bySource) {
@@ -109,7 +109,7 @@ func (l *IncompleteList) Lines() (lines []string) {
 		}
 	}
 	if more := l.Incomplete - len(l.Listed); more > 0 {
-		lines = append(lines, fmt.Sprintf("  and %d more, which were printed earlier", more))
+		lines = append(lines, fmt.Sprintf("  and %d more, printed earlier", more))
 	}
 	return lines
 }

@@ -12,7 +12,7 @@ func (b *Board) batchHead(now time.Time, width int) []string {
 }
 
 func (b *Board) batchCount() string {
-	text := fmt.Sprintf("%d of %d files", b.Batch.Ended, b.Batch.Files)
+	text := fmt.Sprintf("%d of %s", b.Batch.Ended, Count(b.Batch.Files, "file"))
 	if b.Batch.Failed > 0 {
 		text += fmt.Sprintf(", %d failed", b.Batch.Failed)
 	}

@@ -76,7 +76,7 @@ Node of each segment: done  redone  running  node down  · waiting
   Upload    ━━━━━━━━━━ done     100 MB
   Video     ━━━━────── 40%      1 of 3 segments, on desk
   Audio     ━━━━━───── 50%      on attic
-  Assembly  ────────── waiting
+  Merge     ────────── waiting
   Download  ────────── waiting
 
   NODE    STATE    DONE  WORKING ON

@@ -134,7 +134,7 @@ func (b *Board) activity(f *File) string {
 		switch {
 		case s.state != running:
 		case s.name == "Video":
-			phrases = append(phrases, list(fmt.Sprintf("%d of %d segments", f.job.SegmentsDone, f.job.Segments), s.phase))
+			phrases = append(phrases, list(fmt.Sprintf("%d of %s", f.job.SegmentsDone, Count(f.job.Segments, "segment")), s.phase))
 		case s.name == "Convert":
 			phrases = append(phrases, cmp.Or(s.phase, "converting")+" "+s.detail)
 		case s.phase != "":

@@ -34,7 +34,7 @@ var taskStages = []struct {
 	{"Convert", []string{"convert"}},
 	{"Video", []string{"segment"}},
 	{"Audio", []string{"extract", "audio_piece", "audio"}},
-	{"Assembly", []string{"assembly"}},
+	{"Merge", []string{"assembly"}},
 }
 
 // stages returns the stages of a file, as far as they are known.

@@ -42,7 +42,7 @@ func TaskName(job api.Job, task api.Task) string {
 	case "sample":
 		return "a sample"
 	}
-	return "the " + Printable(strings.ReplaceAll(task.Kind, "_", " "))
+	return "the " + Printable(strings.ReplaceAll(task.KindName(), "_", " "))
 }
 
 // TasksOf returns the tasks that a node has, with its segments first.

@@ -27,7 +27,7 @@ func Printable(text string) string {
 }
 
 // Count returns a text such as "1 node" or "2 nodes".
-func Count(n int, noun string) string {
+func Count[N int | int64](n N, noun string) string {
 	if n != 1 {
 		noun += "s"
 	}

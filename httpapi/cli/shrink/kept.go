@@ -156,7 +156,7 @@ func (s *Shrinker) undo(k originals.Kept) {
 		s.report.failed(k.OriginalPath(), fmt.Errorf("another program has written that file since. Move it away and try again, or take the original from %s", k.Path()))
 		return
 	case errors.Is(err, originals.ErrOtherFile):
-		s.report.failed(k.OriginalPath(), fmt.Errorf("its original has been changed or damaged, so the smaller film stays. Compare it with %s", k.Path()))
+		s.report.failed(k.OriginalPath(), fmt.Errorf("its original has changed or is corrupt, so the smaller film stays. Compare it with %s", k.Path()))
 		return
 	case err != nil:
 		s.report.failed(k.OriginalPath(), local.WithoutPath(err))

@@ -111,7 +111,7 @@ func (p *uploader) printSummary(results []Result) {
 		return
 	}
 	if more := p.skipped - maxListedSkipped; more > 0 {
-		fmt.Fprintf(p.opts.Output.Stdout, "%s more of %d are already in the library\n", console.Files(more), len(results))
+		fmt.Fprintf(p.opts.Output.Stdout, "... and %d more of %s already in the library\n", more, console.Files(len(results)))
 	}
 	older, renamed := 0, 0
 	for _, r := range results {

@@ -78,7 +78,7 @@ func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, pr
 	m.InputDir = j.chunksDir()
 	report.Result, err = e.runner.Produce(ctx, m, progress)
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
-		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
+		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be merged.", Log: told.Log, Crashed: told.Crashed}
 	}
 	if err == nil {
 		a.beginJoinedCheck(ctx, j)

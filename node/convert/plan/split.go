@@ -72,7 +72,7 @@ func (s Splitter) Split(x media.Index) (Cuts, error) {
 	}
 	cuts := Cuts{Cost: s.cost.all()}
 	if p.Format.Kind == media.Audio {
-		cuts.Whole = "Audio is encoded in one piece: segments cannot be joined without gaps."
+		cuts.Whole = "Audio is encoded in one piece: segments cannot be merged without gaps."
 		return cuts, nil
 	}
 	cuts.Whole = wholeBecause(s, slices.Concat(earlyRules, indexRules))

@@ -61,7 +61,7 @@ var refusedParams = []struct{ names, why string }{
 	{"stats dump-yuv opencl-clbin cqmfile cqm csv analysis-save analysis-reuse-file analysis-load scaling-list lambda-file dhdr10-info nalu-file " +
 		"film-grain aom-film-grain fgs-table roi-map-file qpfile zonefile recon dolby-vision-rpu", "names a file, which no conversion may do; omit it"},
 	{"zones chunk-start chunk-end frame-dup opt-qp-pps opt-ref-list-length-pps intra-refresh repeat-headers annexb stitchable nal-hrd hrd " +
-		"irefresh-type vbv-init vbv-end", "would keep the segments of a film from being joined; omit it"},
+		"irefresh-type vbv-init vbv-end", "would keep the segments of a film from being merged; omit it"},
 	{"threads sliced-threads lookahead-threads frame-threads pools numa-pools lp pin pass log-level rc qp lossless fps-num fps-denom " +
 		"colorprim transfer colormatrix range master-display max-cll hdr10 mastering-display content-light", "is set by malla; omit it"},
 }

@@ -40,7 +40,7 @@ func (p Portable) Request() (Request, error) {
 		return r, err
 	}
 	if p.Preset != r.Video.Preset && !slices.Contains(Presets, p.Preset) || p.CRF < 0 || p.CRF > worstCRF {
-		return r, errors.New("the preset or the CRF is not valid")
+		return r, errors.New("the encoder speed or the CRF is not valid")
 	}
 	if p.Encoder != "" && p.Encoder != Software && !slices.Contains(r.Cards(), p.Encoder) {
 		return r, errors.New("the encoder is not valid")

@@ -108,7 +108,7 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 	}
 	if redo, ok := w.partsToRedo(t, err); ok {
 		w.propose(ctx, t, redo)
-		log.WarnContext(ctx, "some parts cannot be joined; making them again", "parts", len(redo.Parts), "err", logText(err))
+		log.WarnContext(ctx, "some parts cannot be merged; making them again", "parts", len(redo.Parts), "err", logText(err))
 		return
 	}
 	input := t.job.Input.Content.Blob.Size

@@ -13,7 +13,7 @@ import (
 
 const (
 	reasonLost    = "finished segments were lost with the nodes that stored them"
-	reasonHeaders = "some segments came from another build of the encoder, and cannot be joined with the rest"
+	reasonHeaders = "some segments came from another build of the encoder, and cannot be joined with the rest" // stored, and compared by all releases
 
 	maxHeaderRounds = 2 // if headers still differ then, the input is the cause
 )

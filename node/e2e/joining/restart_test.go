@@ -39,7 +39,7 @@ func TestRestartNeverChangesAPort(t *testing.T) {
 		}
 		m.refuses("--http :8000", false, "new", withSecret(nodetest.Secret), func(c *node.Config) { c.Given = []string{"join"} })
 		check(t, os.WriteFile(m.path("old", "node.json"), []byte("{"), 0o600))
-		m.refuses("node.json is damaged", true, "old")
+		m.refuses("node.json is corrupt", true, "old")
 		check(t, os.Remove(m.path("old", "node.json"))) // as in a directory of an older version
 		m.refuses("--http :8000", false, "old")
 	})

@@ -74,7 +74,7 @@ func Import(u library.User, name string, data []byte) (made state.Playlist, miss
 		}
 	})
 	if len(found) == 0 {
-		return made, nil, state.Errorf(state.NotFound, "none of the %d songs of the playlist is in your library: upload them first", len(list.lines))
+		return made, nil, state.Errorf(state.NotFound, "no song of the playlist is in your library: upload its songs first")
 	}
 	made, err = u.AddPlaylist(cmp.Or(strings.TrimSpace(name), list.name, "Playlist"), expandCueTracks(u, found))
 	return made, missing, err

@@ -1,7 +1,7 @@
 // Job status texts shared by the Conversions view and the dashboard.
 
 import { bytes, decimal, percent, span } from '../format.js';
-import { has, t } from '../i18n.js';
+import { has, t, tn } from '../i18n.js';
 import { idleText, localised, noteText } from '../nodetext.js';
 
 const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
@@ -53,7 +53,7 @@ export function headway(job) {
   if (job.upload_progress !== undefined) words.push(t('jobs.uploaded', { part: percent(job.upload_progress / 100) }));
   else if (has('jobs.step.' + job.step)) words.push(t('jobs.step.' + job.step));
   if (job.phase) words.push(t('jobs.phase.' + job.phase, { part: percent((job.phase_progress ?? 0) / 100) }));
-  if (!isOver(job) && job.segments > 0) words.push(t('jobs.segments', { done: decimal(job.segments_done ?? 0), all: decimal(job.segments) }));
+  if (!isOver(job) && job.segments > 0) words.push(tn('jobs.segments', job.segments, { done: decimal(job.segments_done ?? 0) }));
   if (job.status !== 'processing') return words;
   if (job.fps > 0) words.push(t('jobs.fps', { n: decimal(job.fps, job.fps < 10 ? 1 : 0) }));
   else if (job.speed > 0 && !job.segments) words.push(t('jobs.speed', { times: decimal(job.speed, job.speed < 10 ? 1 : 0) }));

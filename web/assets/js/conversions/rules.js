@@ -61,7 +61,7 @@ const factsOf = (rule) => [
   rule.max_bytes && t('rules.atMost', { size: bytes(rule.max_bytes) }),
   rule.converting && t('rules.converting', { n: decimal(rule.converting) }),
   rule.failed && t('rules.failed', { n: decimal(rule.failed) }),
-  rule.skipped && t('rules.skipped', { n: decimal(rule.skipped) }),
+  rule.skipped && tn('rules.skipped', rule.skipped),
 ].filter(Boolean).join(' · ');
 
 /** @param {Rule} rule */

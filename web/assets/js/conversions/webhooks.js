@@ -9,9 +9,9 @@ import * as api from '../api.js';
 import { Button, Empty } from '../ui/components.js';
 import { Field, openSheet } from '../ui/dialog.js';
 import { byId } from '../ui/dom.js';
-import { dateTime, decimal } from '../format.js';
+import { dateTime } from '../format.js';
 import { toast } from '../ui/frame.js';
-import { t } from '../i18n.js';
+import { t, tn } from '../i18n.js';
 import { localised } from '../nodetext.js';
 import { Secret } from '../ui/secret.js';
 import { usePolled } from '../polled.js';
@@ -78,7 +78,7 @@ function Row({ webhook: { id, url, events: subscribed, pending, dropped, stopped
     run: () => api.deleteWebhook(id).then(changed), children: h('p', null, t('webhooks.delete.text')),
   });
   const facts = [stopped && t('webhooks.stopped'), subscribed.join(', '),
-    pending && t('webhooks.pending', { n: decimal(pending) }), dropped && t('webhooks.dropped', { n: decimal(dropped) })];
+    pending && tn('webhooks.pending', pending), dropped && tn('webhooks.dropped', dropped)];
   return h('li', { class: 'node-row', 'data-webhook': id },
     h('div', { class: 'grow' }, h('div', { class: 'name' }, h('bdi', null, url)), h('p', { class: 'small muted' }, facts.filter(Boolean).join(' · '))),
     h('div', { class: 'job-actions' },

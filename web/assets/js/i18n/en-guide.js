@@ -62,7 +62,8 @@ export default {
   'browse.unlisted': 'Could not list this folder.',
   'scan.title': 'Scanning {dir}',
   'scan.looking': 'Looking for files…',
-  'scan.progress': '{read} of {all} files',
+  'scan.progress.one': '{read} of {n} file',
+  'scan.progress.other': '{read} of {n} files',
   'scan.away': 'Not connected',
 
   // Backups

@@ -62,7 +62,8 @@ export default {
   'browse.unlisted': 'No se pudo mostrar esta carpeta.',
   'scan.title': 'Explorando {dir}',
   'scan.looking': 'Buscando archivos…',
-  'scan.progress': '{read} de {all} archivos',
+  'scan.progress.one': '{read} de {n} archivo',
+  'scan.progress.other': '{read} de {n} archivos',
   'scan.away': 'Sin conectar',
 
   // Backups

@@ -123,8 +123,8 @@ export const messages = {
   'only films and series can be matched: edit the file to change its type':
     'solo se pueden identificar películas y series: edita el archivo para cambiar su tipo',
   'TMDB is turned off: ask an administrator to set tmdb_key': 'TMDB está desactivado: pide a un administrador que añada su clave',
-  'this file has been damaged since %s because parts of it are missing from all disks: upload the original again to repair it':
-    'este archivo está dañado desde {1} porque faltan partes en todos los discos: vuelve a subir el original para repararlo',
+  'this file has been lost since %s because parts of it are missing from all disks: upload the original again to repair it':
+    'este archivo está perdido desde {1} porque faltan partes en todos los discos: vuelve a subir el original para repararlo',
   'this needs %s, but its owner has only %s of %s left: delete files and empty the trash, or ask an administrator for more':
     'hacen falta {1}, pero a su dueño solo le quedan {2} de {3}: elimina archivos y vacía la papelera, o pide más a un administrador',
   'there is no such file in your library, and a temporary one was deleted or has expired: upload it again':
@@ -133,8 +133,8 @@ export const messages = {
     'has agotado tus {1}: elimina archivos y vacía la papelera, o pide más a un administrador',
   'this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node. Deleted files are freed within minutes':
     'este archivo ocupa {1}, pero en la malla solo cabe uno de {2}: elimina archivos y vacía la papelera, o añade un nodo. Lo eliminado se libera en unos minutos',
-  'you may have at most %d unfinished uploads at the same time: finish or cancel one':
-    'puedes tener como máximo {1} subidas sin terminar: termina o cancela una',
+  'you have reached your limit of unfinished uploads (%d): finish or cancel one':
+    'has alcanzado tu límite de subidas sin terminar ({1}): termina o cancela una',
   'there is no such upload: it was finished, was canceled, or expired after a day of inactivity':
     'esa subida ya no existe: terminó, se canceló o caducó tras un día sin actividad',
   'this node has no FFmpeg and cannot check uploads: use another node, or install FFmpeg here':
@@ -158,7 +158,7 @@ export const messages = {
   'must be in the future, or omitted for no expiry': 'debe estar en el futuro, o quedar en blanco para que no caduque',
   'must be earlier than the end': 'debe ser anterior al final',
   'must name 1 to %d files': 'debe incluir de 1 a {1} archivos',
-  'you may have at most %d public links: delete one first': 'puedes tener como máximo {1} enlaces públicos: elimina antes uno',
+  'you have reached your limit of public links (%d): delete one first': 'has alcanzado tu límite de enlaces públicos ({1}): elimina antes uno',
   'this link does not exist, or it has expired': 'este enlace no existe o ha caducado',
   'this link accepts only %d more bytes: ask the person who gave it to you': 'este enlace solo admite {1} bytes más: habla con quien te lo dio',
   'there is not enough storage for this file at the moment: ask the person who sent you the link':
@@ -244,8 +244,8 @@ export const messages = {
   'the job has ended already': 'la conversión ya ha terminado',
   'the file is not in the library any more: restore it from the trash, or upload it again and convert that':
     'el archivo ya no está en la biblioteca: restáuralo de la papelera, o vuelve a subirlo',
-  'you may have at most %d conversions queued or running: wait for one to finish, or cancel one':
-    'puedes tener como máximo {1} conversiones en cola o en curso: espera a que termine una, o cancélala',
+  'you have reached your limit of queued or running conversions (%d): wait for one to finish, or cancel one':
+    'has alcanzado tu límite de conversiones en cola o en curso ({1}): espera a que termine una, o cancélala',
   'no node of this mesh has a hardware encoder for this codec: omit this option':
     'ningún nodo tiene un codificador por hardware para este códec: quita esta opción',
   'no node of this mesh has a hardware encoder for this codec: omit this option, or run malla doctor. %s':
@@ -346,8 +346,8 @@ export const messages = {
   'The system stopped the conversion, probably because it ran out of memory.': 'El sistema detuvo la conversión, probablemente por falta de memoria.',
   'This node does not have enough free space for the output.': 'Este nodo no tiene espacio para el resultado.',
   'the conversion failed on this node': 'la conversión falló en este nodo',
-  'the file is damaged, because parts of it are missing from all disks: upload it again':
-    'el archivo está dañado porque faltan partes en todos los discos: vuelve a subirlo',
+  'the file is lost, because parts of it are missing from all disks: upload it again':
+    'el archivo se ha perdido porque faltan partes en todos los discos: vuelve a subirlo',
   'the file was changed or moved after the conversion was requested: convert it again':
     'el archivo se cambió o se movió después de pedir la conversión: vuelve a convertirlo',
   'the file was changed, moved or removed during the conversion': 'el archivo se cambió, se movió o se eliminó durante la conversión',
@@ -397,7 +397,7 @@ export const messages = {
   'The video is quick to convert on the only available node.': 'El vídeo se convierte rápido en el único nodo disponible.',
   'The encoder is so fast that splitting the video would take longer.': 'El codificador es tan rápido que dividir el vídeo tardaría más.',
   'The video is copied without encoding.': 'El vídeo se copia sin codificar.',
-  'Audio is encoded in one piece: segments cannot be joined without gaps.': 'El audio se codifica de una pieza: los segmentos no se pueden unir sin huecos.',
+  'Audio is encoded in one piece: segments cannot be merged without gaps.': 'El audio se codifica de una pieza: los segmentos no se pueden unir sin huecos.',
   'removed node': 'nodo eliminado',
 };
 

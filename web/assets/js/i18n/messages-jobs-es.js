@@ -84,7 +84,7 @@ export default {
     'Esta versión de FFmpeg no puede decodificar el vídeo, que empieza entre dos fotogramas clave.',
   'This version of FFmpeg does not decode FLAC with 32 bits.': 'Esta versión de FFmpeg no decodifica FLAC de 32 bits.',
   'Some segments are missing.': 'Faltan algunos segmentos.',
-  'The segments cannot be joined.': 'No se pueden unir los segmentos.',
+  'The segments cannot be merged.': 'No se pueden unir los segmentos.',
   'The segments do not match the video.': 'Los segmentos no coinciden con el vídeo.',
   'FFmpeg on this node has no encoder %s.': 'El FFmpeg de este nodo no tiene el codificador {1}.',
   'The times of the audio cannot be checked. %s': 'No se pueden comprobar los tiempos del audio. {+1}',
@@ -188,7 +188,7 @@ export default {
   'This node does not have enough free space to join the parts of the recording.': 'Este nodo no tiene espacio para unir las partes de la grabación.',
   'The file has no video or audio that FFmpeg recognises.': 'El archivo no tiene vídeo ni audio que FFmpeg reconozca.',
   '%s, or log in to a node with more. The other nodes together need %s': '{1}, o entra en un nodo con más espacio. Los demás nodos necesitan {2} en total',
-  'making the result needs at least %s of free space besides the source on the node that joins the segments, which has %s: free some, or leave out tracks%s':
+  'making the result needs at least %s of free space besides the source on the node that merges the segments, which has %s: free some, or leave out tracks%s':
     'crear el resultado necesita al menos {1} libres, además del original, en el nodo que une los segmentos, que tiene {2}: libera espacio u omite pistas{+3}',
   'making the result needs at least %s of free space on one node, and none has more than %s: free some, or add a node':
     'crear el resultado necesita al menos {1} libres en un nodo, y ninguno tiene más de {2}: libera espacio o añade un nodo',

@@ -27,8 +27,8 @@ export default {
     'el ajuste upgrade retiene esta función de la nueva versión: ejecuta malla settings upgrade=finish para activarla en todos los nodos; después no podrás volver a la versión anterior',
   'you already keep %d copies: remove some, or keep a copy of the folder that contains them':
     'ya mantienes {1} copias: quita algunas, o mantén una copia de la carpeta que las contiene',
-  '%d files are missing from this folder, and the mesh has the only copies: delete them first, also from the trash':
-    'faltan {1} archivos en esta carpeta, y la malla tiene sus únicas copias: elimínalos antes, también de la papelera',
+  'the mesh has the only copies of files that are missing from this folder (%d): delete them first, also from the trash':
+    'la malla tiene las únicas copias de archivos que faltan en esta carpeta ({1}): elimínalos antes, también de la papelera',
   'a temporary file needs a new id and bytes': 'un archivo temporal necesita un id nuevo y contenido',
   'backups have no temporary files': 'las copias de seguridad no incluyen archivos temporales',
   'replaced by a request with other options': 'se sustituyó por una petición con otras opciones',
@@ -190,8 +190,8 @@ export default {
   'only this node has the file until it reaches the others again: keep the original':
     'solo este nodo tiene el archivo hasta que vuelva a conectar con los demás: conserva el original',
   'this upload no longer waits: it is in the library, or was discarded': 'esta subida ya no está en espera: está en la biblioteca o se descartó',
-  'parts of the file are damaged or missing: upload it again, and discard this one':
-    'hay partes del archivo dañadas o perdidas: vuelve a subirlo y descarta este',
+  'parts of the file are corrupt or missing: upload it again, and discard this one':
+    'faltan partes del archivo o están corruptas: vuelve a subirlo y descarta este',
   'the account is locked or deleted: the file syncs when the account is back':
     'la cuenta está bloqueada o eliminada: el archivo se sincronizará cuando se recupere',
   'the account may no longer upload: ask an administrator to change its role, and retry':

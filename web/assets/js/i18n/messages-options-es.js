@@ -85,7 +85,7 @@ export default {
     'commentary, o pistas como a2,s1 para la segunda de audio y la primera de subtítulos',
   'is set by malla; omit it': 'lo fija malla: quítalo',
   'names a file, which no conversion may do; omit it': 'nombra un archivo, y ninguna conversión puede hacerlo: quítalo',
-  'would keep the segments of a film from being joined; omit it': 'impediría unir los segmentos de una película: quítalo',
+  'would keep the segments of a film from being merged; omit it': 'impediría unir los segmentos de una película: quítalo',
   '%s cannot be combined with options.%s; omit one of them': '{1} no se puede combinar con options.{2}: quita uno de los dos',
   '%s does not apply to hardware encoders, which take rc-lookahead, bframes, keyint, vbv-maxrate and vbv-bufsize':
     '{1} no vale para codificadores por hardware, que admiten rc-lookahead, bframes, keyint, vbv-maxrate y vbv-bufsize',
@@ -128,7 +128,7 @@ export default {
   'browsers play no HDR in H.264; omit it, or choose the video_codec hevc, av1 or vp9':
     'los navegadores no reproducen HDR en H.264; omítelo, o elige el video_codec hevc, av1 o vp9',
   'does not work for the format %s: leave it out': 'no funciona con el formato {1}: omítelo',
-  'the preset or the CRF is not valid': 'la velocidad o el CRF no son válidos',
+  'the encoder speed or the CRF is not valid': 'la velocidad o el CRF no son válidos',
   'cannot be %s for the purpose %s; omit it to get %s': 'no puede ser {1} con el preajuste {2}: omítelo para obtener {3}',
   'the song is %s s long; choose an earlier time': 'la canción dura {1} s: elige un momento anterior',
   'SVT-AV1 keeps a level or a max_bitrate only with a constant quality; omit them, or video_bitrate and size_mb':

@@ -143,7 +143,7 @@ export default {
   'it is a link, or not a regular file': 'es un enlace, o no es un archivo normal',
   'it is still being written': 'aún se está escribiendo',
   'its smaller version has been changed, moved or deleted': 'su versión reducida se ha cambiado, movido o eliminado',
-  'the kept file has been changed or damaged': 'el archivo conservado ha cambiado o está dañado',
+  'the kept file has changed or is corrupt': 'el archivo conservado ha cambiado o está corrupto',
   '%d of %d samples look different, with visual scores from %.0f instead of %d. Choose a preset with a higher quality':
     '{1} de {2} muestras se ven distintas, con puntuaciones visuales desde {3} en vez de {4}. Elige un preajuste con más calidad',
   'Files are replaced once all nodes are upgraded.': 'Los archivos se reemplazarán cuando todos los nodos estén actualizados.',

@@ -10,7 +10,7 @@ import { backupText, useBackupStatus } from '../settings/backup.js';
 import { Button, Note } from '../ui/components.js';
 import { cure, sentence } from '../machines/findings.js';
 import { decimal } from '../format.js';
-import { t } from '../i18n.js';
+import { t, tn } from '../i18n.js';
 import { localised } from '../nodetext.js';
 import { remember, remembered } from '../prefs.js';
 import { addressOf } from '../router.js';
@@ -60,7 +60,7 @@ export const isScanning = () => sources.value.some(isFilling);
 
 /** @param {{source: Source}} props */
 function Scan({ source: { dir, read = 0, to_read: all, away_at: away, problem = '' } }) {
-  const text = away ? localised(problem) || t('scan.away') : all ? t('scan.progress', { read: decimal(read), all: decimal(all) }) : t('scan.looking');
+  const text = away ? localised(problem) || t('scan.away') : all ? tn('scan.progress', all, { read: decimal(read) }) : t('scan.looking');
   return h('li', { 'data-source': dir },
     h('strong', null, h('bdi', null, away ? dir : t('scan.title', { dir }))), h('span', { class: away ? 'bad' : 'muted number' }, text),
     !away && h('progress', { key: Boolean(all), ...(all && { max: all, value: read }), 'aria-label': t('scan.title', { dir }) }));

@@ -161,9 +161,9 @@ function missing(workers) {
 
 /** A one-line summary of the mesh's activity. @param {Summary} summary */
 function doing({ active_workers: nodes, total_workers: all, total_jobs_processing: running, queue_length: waiting = 0 }) {
-  const figures = { nodes: decimal(nodes), all: decimal(all) };
-  if (running + waiting === 0) return t('dash.doing.nothing', figures);
-  return t('dash.doing', { ...figures, running: tn('dash.jobs', running), waiting: waiting ? tn('dash.jobs', waiting) : t('dash.waiting.none') });
+  const figures = { nodes: decimal(nodes) };
+  if (running + waiting === 0) return tn('dash.doing.nothing', all, figures);
+  return tn('dash.doing', all, { ...figures, running: tn('dash.jobs', running), waiting: waiting ? tn('dash.jobs', waiting) : t('dash.waiting.none') });
 }
 
 /** Links to the other administration pages. @param {{isAdmin: boolean}} props */

@@ -10,7 +10,7 @@ import { bytes, decimal, listed, long } from '../format.js';
 import { has, t, tn } from '../i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { ForgetButton, UndrainButton } from './nodeactions.js';
-import { openLost } from './damaged.js';
+import { openLost } from './lost.js';
 import { Button, filled, icon } from '../ui/components.js';
 
 /** @typedef {import('../ui/components.js').Children} Children */

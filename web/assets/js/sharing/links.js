@@ -61,7 +61,7 @@ const icons = { album: 'album', playlist: 'list', items: 'folder', inbox: 'uploa
 
 /** @param {{link: Link}} props */
 function Row({ link }) {
-  const used = link.downloads ? t('links.usedOf', { n: link.used, most: link.downloads }) : tn('share.used', link.used);
+  const used = link.downloads ? tn('links.usedOf', link.downloads, { used: link.used }) : tn('share.used', link.used);
   const facts = [
     link.expires_at ? t('share.until', { when: dateTime(link.expires_at) }) : t('links.never'),
     link.scope === 'inbox' ? t('links.got', { got: bytes(link.got ?? 0), room: bytes(link.room ?? 0) }) : used,

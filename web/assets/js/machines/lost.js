@@ -1,5 +1,5 @@
 // @ts-check
-// The list of damaged files, for administrators: owner, date, and how to repair them.
+// The list of lost files, for administrators: owner, date, and how to repair them.
 //
 // For tests and scripts: #lost-files [data-name=NAME].
 
@@ -13,7 +13,7 @@ import { openSheet } from '../ui/dialog.js';
 
 const most = 200; // files shown; `malla lost` lists all
 
-/** Opens the list of damaged files. */
+/** Opens the list of lost files. */
 export async function openLost() {
   /** @type {{files: File[], total: number}} */
   const { files, total } = await api.lostFiles();
