@@ -8,8 +8,10 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"malla/httpapi/api"
+	"malla/httpapi/auth"
 	"malla/httpapi/cli/exit"
 )
 
@@ -91,33 +93,47 @@ type Chosen struct {
 	PasswordStdin bool `help:"Read the password from standard input instead of printing a link."`
 }
 
-// setPassword sets the password through the reset link if the flags ask for that, and reports whether it
-// did.
-func (c Chosen) setPassword(env *Env, s *session, link api.Link) (done bool, err error) {
+// A newPassword is a password for another user, and the input that it came from.
+type newPassword struct {
+	text string
+	in   *prompter
+}
+
+// readPassword returns nil if the flags ask for a link. Commands call it first, so that a password of the
+// wrong length or encoding changes nothing.
+func (c Chosen) readPassword(env *Env) (*newPassword, error) {
 	if !c.Here && !c.PasswordStdin {
-		return false, nil
+		return nil, nil
 	}
+	in := &prompter{env: env, lines: bufio.NewReader(env.Stdin)}
+	text, err := in.password(c.PasswordStdin, true)
+	if err != nil {
+		return nil, err
+	}
+	if strings.ContainsRune(text, utf8.RuneError) { // or an invalid byte
+		return nil, errors.New("the password is not valid UTF-8: type it in a terminal that uses UTF-8, or convert it")
+	}
+	return &newPassword{text, in}, auth.CheckPassword("password", text)
+}
+
+// set sets the password through a reset link.
+func (p *newPassword) set(env *Env, s *session, link api.Link) error {
 	_, token, _ := strings.Cut(link.URL, "#")
 	q, err := url.ParseQuery(token)
 	if err != nil {
-		return false, fmt.Errorf("the mesh sent an invalid link: %w", err)
-	}
-	in := &prompter{env: env, lines: bufio.NewReader(env.Stdin)}
-	password, err := in.password(c.PasswordStdin, true)
-	if err != nil {
-		return false, err
+		return fmt.Errorf("the mesh sent an invalid link: %w", err)
 	}
 	client := &api.Client{Base: s.Answered(), HTTP: s.HTTP}
-	_, err = client.ResetPassword(env.ctx, q.Get("reset"), password)
+	_, err = client.ResetPassword(env.ctx, q.Get("reset"), p.text)
 	if asked := (*api.Problem)(nil); !errors.As(err, &asked) || asked.Field != "code" {
-		return err == nil, err
+		return err
 	}
-	code, unasked := in.line("Code from their authenticator app (if it is lost, use --second-factor to remove it): ")
+	code, unasked := p.in.line("Code from their authenticator app (if it is lost, use --second-factor to remove it): ")
 	if unasked != nil {
-		return false, err
+		return err
 	}
-	_, err = client.ResetPasswordWith(env.ctx, q.Get("reset"), password, code)
-	return err == nil, err
+	_, err = client.ResetPasswordWith(env.ctx, q.Get("reset"), p.text, code)
+	return err
 }
 
 // UsersListCmd lists accounts.
@@ -182,6 +198,10 @@ type UsersAddCmd struct {
 
 // Run creates the account.
 func (c UsersAddCmd) Run(env *Env, s *session) error {
+	password, err := c.readPassword(env)
+	if err != nil {
+		return err
+	}
 	ask := api.NewAccount{Username: c.Name, Role: c.role()}
 	made, err := s.AddUser(env.ctx, ask)
 	if err != nil {
@@ -190,9 +210,10 @@ func (c UsersAddCmd) Run(env *Env, s *session) error {
 	if made.Link == nil {
 		return fmt.Errorf("%s has an account, but the mesh sent no password link: run malla users reset %s", made.Username, made.Username)
 	}
-	if done, err := c.setPassword(env, s, *made.Link); err != nil {
-		return fmt.Errorf("%s has an account, but no password yet: run malla users reset %s: %w", made.Username, made.Username, err)
-	} else if done {
+	if password != nil {
+		if err := password.set(env, s, *made.Link); err != nil {
+			return fmt.Errorf("%s has an account, but no password yet: run malla users reset %s: %w", made.Username, made.Username, err)
+		}
 		made.Link, made.NoPassword = nil, false
 	}
 	if c.JSON {
@@ -446,6 +467,10 @@ type UsersResetCmd struct {
 
 // Run prints the link, or sets the password at once.
 func (c UsersResetCmd) Run(env *Env, s *session) error {
+	password, err := c.readPassword(env)
+	if err != nil {
+		return err
+	}
 	if c.Code {
 		if _, err := s.ChangeUser(env.ctx, c.Name, api.AccountChange{SecondFactor: new(bool)}); err != nil {
 			return err
@@ -455,9 +480,10 @@ func (c UsersResetCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	if done, err := c.setPassword(env, s, link); err != nil {
-		return err
-	} else if done {
+	if password != nil {
+		if err := password.set(env, s, link); err != nil {
+			return err
+		}
 		_, err = fmt.Fprintf(env.Stdout, "%s can log in with the new password.\n", c.Name)
 		return err
 	}

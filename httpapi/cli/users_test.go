@@ -23,6 +23,11 @@ func showsTheHouse(t *testing.T, root *shell, nd *nodetest.Node) {
 	}
 	mum := newShell(t)
 	atNode := []string{"--password-stdin", "--server", nd.URL()}
+	for _, refused := range []string{"contrase\xf1a larga\n", "short\n", ""} { // if one of them left an account, its name would be taken
+		if _, said, code := root.run(refused, "users", "add", "mum", "--password-stdin"); code == 0 || strings.Contains(said, "has an account") {
+			t.Errorf("users add with the password %q: got %d, %q, want a refusal and no account", refused, code, said)
+		}
+	}
 	if _, said, code := root.run("correct horse\n", "users", "add", "mum", "--role", "viewer", "--password-stdin"); code != 0 {
 		t.Fatalf("add: %d, %s, want code 0", code, said)
 	}
