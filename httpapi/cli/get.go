@@ -49,7 +49,10 @@ func (c GetCmd) Run(env *Env, s *session) error {
 		return Usage("--all does not take file names: use --dir to choose the destination")
 	}
 	if c.Output != "" && len(c.Names) > 1 {
-		return Usage("--output works with one file, but you requested %d: use --dir", len(c.Names))
+		return Usage("--output works with one file, but you requested %d: use --dir instead", len(c.Names))
+	}
+	if c.Output != "" && strings.HasSuffix(c.Names[0], "/") {
+		return Usage("--output works with one file, but %s is a folder: use --dir instead", sanitize(c.Names[0]))
 	}
 	known, err := s.lookUp(env.ctx, c.Names...)
 	if err != nil {

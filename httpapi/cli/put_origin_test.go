@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/httpapi"
+	"malla/httpapi/cli/exit"
 	"malla/httpapi/cli/fileref"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -141,6 +142,7 @@ func TestPutFollowsOnlyItsOwnFiles(t *testing.T) {
 		follow(laptop, "01.wav", "02.wav", "notes.txt")
 
 		downloads := t.TempDir()
+		f.shell.fails(exit.BadUsage, "is a folder: use --dir", "get", "Music/", "-o", downloads)
 		f.shell.ok("get", "Music/", "--dir", downloads)
 		remove(downloads, "Music", "notes.txt")
 		follow(filepath.Join(downloads, "Music"), "01.wav", "02.wav")
