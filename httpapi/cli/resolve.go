@@ -107,7 +107,7 @@ func ambiguous(found []fileref.File) error {
 	if slices.Sort(lines); len(lines) > maxNamesakes {
 		lines = append(lines[:maxNamesakes], "and more")
 	}
-	return Usage("this name is ambiguous, because %d files have it. Use one of these:\n  %s", len(found), strings.Join(lines, "\n  "))
+	return Usage("this name is ambiguous, because %s have it. Use one of these:\n  %s", fileCount(len(found)), strings.Join(lines, "\n  "))
 }
 
 // idInFolder finds a file that lists of items leave out, such as a cover, by its normalized path.

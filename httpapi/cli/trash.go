@@ -106,7 +106,7 @@ func (t trashIndex) find(ref string) (api.Trashed, error) {
 		ids = append(ids, fmt.Sprintf("%s (%s, deleted %s)", f.ID, cmp.Or(f.Path, f.Name), formatTime(t.byID[f.ID].DeletedAt)))
 	}
 	return api.Trashed{},
-		Usage("%s: %d files with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), len(found), strings.Join(ids, ", "))
+		Usage("%s: %s with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), fileCount(len(found)), strings.Join(ids, ", "))
 }
 
 // eachTrashed calls do for each named item, continuing after errors.

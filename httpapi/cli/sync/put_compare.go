@@ -349,7 +349,7 @@ func (p *uploader) trashDeleted(ctx context.Context, found []localFile, results 
 			console.Files(len(foreign)), screen.Printable(slices.Min(foreign)))
 	}
 	if len(gone) > maxGoneCount && float64(len(gone)) > maxGoneFraction*float64(all) {
-		ok, err := p.opts.Confirm(fmt.Sprintf("%d of %d files are missing from the folder. Move them to the trash?", len(gone), all))
+		ok, err := p.opts.Confirm(fmt.Sprintf("%d of %s are missing from the folder. Move them to the trash?", len(gone), console.Files(all)))
 		if err != nil || !ok {
 			return err
 		}
@@ -398,8 +398,8 @@ func (p *uploader) skipReplaced(ctx context.Context, f localFile, now local.Dige
 func (p *uploader) checkReplace(f localFile) error {
 	if found := p.names[fileref.PathKey(filepath.Base(f.path))]; p.opts.Replace && len(found) > 1 {
 		return exit.Usage(
-			"--replace: this name is ambiguous, because %d files have it: put the file into a folder, and upload that with --as and the folder's path in the library",
-			len(found))
+			"--replace: this name is ambiguous, because %s have it: put the file into a folder, and upload that with --as and the folder's path in the library",
+			console.Files(len(found)))
 	}
 	return nil
 }
