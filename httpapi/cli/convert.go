@@ -92,7 +92,7 @@ func (c ConvertCmd) split(isFormat func(string) bool) (files []string, format st
 
 // Run starts the conversions and, with --wait, waits for them.
 func (c ConvertCmd) Run(env *Env) (err error) {
-	defer spellAsFlags(&err, c.Flags)
+	defer spellAsFlags(&err, c.Flags, "--purpose")
 	if c.Strict && !c.Wait && !c.DryRun && !c.Estimate {
 		return Usage("--strict needs the result: add --wait, or use malla wait --strict")
 	}

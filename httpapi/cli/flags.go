@@ -176,16 +176,18 @@ var (
 	aboutOption = regexp.MustCompile(`(?m)(^|: )(?:outputs\[0\]\.)?(options\.\w+|purpose|output_format): .*`)
 
 	// optionMention matches what may be the name of an option. Only a context tells that of a plain word such as level.
-	optionMention = regexp.MustCompile(`options\.\w+|\b[a-z]+(?:_[a-z]+)+\b|\bpurpose(?::| takes)|combined with \w+;|later than from| takes (?:\w+, )+\w+$`)
-	plainWord     = regexp.MustCompile(`[\w.\[\]]+`)
+	optionMention = regexp.MustCompile(`options\.\w+|\b[a-z]+(?:_[a-z]+)+\b|\bpurpose(?::| takes)|combined with \w+;|later than from|with from and to|` +
+		` (?:takes|use only) (?:\w+, )+\w+$`)
+	plainWord = regexp.MustCompile(`[\w.\[\]]+`)
 )
 
 // spellAsFlags changes the names of options in *err to those of their flags, such as options.size_mb to --size-mb.
-func spellAsFlags(err *error, flags kong.Plugins) {
+// presetFlag is the command's flag for a preset.
+func spellAsFlags(err *error, flags kong.Plugins, presetFlag string) {
 	if *err == nil {
 		return
 	}
-	names := []string{"purpose"}
+	var names []string
 	for _, own := range flags {
 		for field := range reflect.TypeOf(own).Elem().Fields() {
 			names = append(names, strings.TrimPrefix(field.Name, fieldPrefix))
@@ -198,6 +200,8 @@ func spellAsFlags(err *error, flags kong.Plugins) {
 				switch name := strings.TrimPrefix(word, "options."); {
 				case name == "output_format":
 					return "format"
+				case name == "purpose":
+					return presetFlag
 				case !slices.Contains(names, name), ofTrack && (name == "sample_rate" || name == "bit_depth"):
 					return word
 				default:

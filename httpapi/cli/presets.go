@@ -55,7 +55,7 @@ type PresetsSaveCmd struct {
 
 // Run saves the preset.
 func (c PresetsSaveCmd) Run(env *Env, s *session) (err error) {
-	defer spellAsFlags(&err, c.Flags)
+	defer spellAsFlags(&err, c.Flags, "--based-on")
 	if c.Format == "" && c.BasedOn == "" {
 		return Usage("the format is missing: add one, such as mp3, or --based-on")
 	}

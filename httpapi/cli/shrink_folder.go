@@ -66,7 +66,7 @@ not logged in to a mesh, it uses this machine, and with --invite any other that 
 
 // Run shrinks the films, or does what a flag asks for instead.
 func (c ShrinkFolderCmd) Run(env *Env) (err error) {
-	defer spellAsFlags(&err, c.Flags)
+	defer spellAsFlags(&err, c.Flags, "--purpose")
 	opts, err := c.options(env)
 	if err != nil {
 		return err

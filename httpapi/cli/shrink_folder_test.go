@@ -280,9 +280,11 @@ func TestShrinkRefusesWhatWouldLoseSomething(t *testing.T) {
 	r.env.StartNode = func(context.Context, string) (TempNode, error) { return TempNode{}, errors.New("no film needs a node") }
 	r.old("films/.malla-originals/a/Film.mkv", []byte("film"))
 	for args, want := range map[string]string{
+		"--encoder-params fps=3": "fps is not accepted here; omit it",
 		"--purpose phone":        "would lose something",
+		"--purpose web":          "--video-codec, --crf, --target-ssim",
 		"--purpose podcast":      "must be for video",
-		"--purpose nonsense":     "--purpose: choose one of",
+		"--purpose nonsense":     "--purpose: no such preset; choose save-space or av1",
 		"--audio-languages none": "never loses its last audio track",
 		"--video-codec copy":     "add --audio-languages",
 		"--drop-tracks 2":        "--drop-tracks: must be commentary",

@@ -69,7 +69,7 @@ type TempNode struct {
 
 // Run converts the source.
 func (c TranscodeCmd) Run(env *Env) (err error) {
-	defer spellAsFlags(&err, c.Flags)
+	defer spellAsFlags(&err, c.Flags, "--purpose")
 	c.Purpose = purposeFromPreset(c.Flags, c.known, c.Purpose)
 	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true, Estimate: c.Estimate, KeepParts: true}
 	if ask.Options, err = conversionOptions(c.Flags, c.Option); err != nil {

@@ -28,11 +28,12 @@ func TestFlagErrorsUseTheSpellingOfFlags(t *testing.T) {
 		"options.audio: track 1: sample_rate cannot go with size_mb":             "--audio: track 1: sample_rate cannot go with --size-mb",
 		"options.crf: cannot be combined with the size_mb 5":                     "--crf: cannot be combined with --size-mb 5",
 		"purpose: choose one of phone":                                           "--purpose: choose one of phone",
+		"purpose: choose av1, and use only size_mb, crf, level":                  "--purpose: choose av1, and use only --size-mb, --crf, --level",
 		"size_mb: no such file":                                                  "size_mb: no such file",
 	} {
 		cause := errors.New(text)
 		err := cause
-		if spellAsFlags(&err, optionFlags(known)); err.Error() != want || !errors.Is(err, cause) {
+		if spellAsFlags(&err, optionFlags(known), "--purpose"); err.Error() != want || !errors.Is(err, cause) {
 			t.Errorf("got %q, want %q", err, want)
 		}
 	}

@@ -141,9 +141,11 @@ func CheckRule(r *state.ConversionRule) error {
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
 	case to.Format.Kind == media.Video && to.NamesAudioCodec():
 		return state.InvalidField("preset", "cannot have the audio_codec %s to replace films, because their audio is always copied; omit it", o.AudioCodec)
+	case to.Format.Kind == media.Audio && !replace.IsHarmless(to):
+		return state.InvalidField("preset", "would lose something. To replace audio files, use the format flac with no option but compression")
 	case !replace.IsHarmless(to):
 		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space or av1, or use only the options %s",
-			replace.HarmlessOptions)
+			replace.FilmOptions)
 	}
 	return nil
 }

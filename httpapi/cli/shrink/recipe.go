@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -17,8 +18,7 @@ import (
 
 // TakesOption reports whether a conversion option is of use for shrinking.
 func TakesOption(name string) bool {
-	isTaken := slices.Contains(strings.Split(replace.TrackOptions+", "+strings.Replace(replace.HarmlessOptions, " and ", ", ", 1), ", "), name)
-	return isTaken && !slices.Contains([]string{"audio_codec", "compression", "preserve", "copy"}, name)
+	return slices.Contains(strings.Split(replace.TrackOptions+", "+replace.FilmOptions, ", "), name)
 }
 
 // A recipe is the request, as this machine understands it.
@@ -55,9 +55,25 @@ func parse(opts Options, format string) (r spec.Request, err error) {
 		r, err = spec.ParseRequest(opts.Request.Purpose, format, opts.Request.Options)
 	}
 	if err != nil {
-		return r, err
+		return r, withOwnAdvice(err)
 	}
 	return replace.ForFilms(r)
+}
+
+// withOwnAdvice replaces advice that suits a conversion, but that shrinking would refuse too.
+func withOwnAdvice(err error) error {
+	refusal, ok := errors.AsType[*spec.OptionError](err)
+	if !ok {
+		return err
+	}
+	why, option, suggests := strings.Cut(refusal.Reason, "; use options.")
+	switch {
+	case refusal.Field == "purpose":
+		return &spec.OptionError{Field: refusal.Field, Reason: "no such preset; choose save-space or av1"}
+	case suggests && !TakesOption(option):
+		return &spec.OptionError{Field: refusal.Field, Reason: why + "; omit it"}
+	}
+	return err
 }
 
 // maxPercent returns how large a result may be, in percent of its film, or 0 for any size.

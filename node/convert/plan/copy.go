@@ -162,21 +162,33 @@ func checkVideoCopy(p Plan) error {
 	case p.Format.HoldsVideo(film, p.Input.Container):
 		return nil
 	}
-	var others []string
-	for _, f := range spec.Formats() {
-		if f.HoldsVideo(film, p.Input.Container) {
-			others = append(others, f.Name)
-		}
-	}
 	what := knownCodec(film.Codec)
 	if !film.Upright() {
 		what += ", rotated"
 	}
-	if others != nil {
-		cure = "choose " + strings.Join(others, ", ") + ", or " + cure
+	if others := formatsHoldingCopies(p); others != "" {
+		cure = "choose " + others + ", or " + cure
 	}
 	return &spec.OptionError{Field: "options.video_codec",
 		Reason: fmt.Sprintf("%s cannot hold this video (%s); %s", strings.ToUpper(p.Format.Name), what, cure)}
+}
+
+// formatsHoldingCopies names the formats that accept the plan's options, and hold all tracks that must be copied.
+func formatsHoldingCopies(p Plan) string {
+	var names []string
+	for _, f := range spec.Formats() {
+		r, err := spec.Resolve(f.Name, p.Options)
+		if err != nil || f.Kind != p.Format.Kind {
+			continue
+		}
+		other := p.With(r)
+		losesVideo := other.MustCopyVideo() && !f.HoldsVideo(other.Video.Source, p.Input.Container)
+		losesAudio := slices.ContainsFunc(other.Audio.ForcedCopies(other.Tracks), func(sound media.Stream) bool { return !f.HoldsAudio(sound) })
+		if !losesVideo && !losesAudio {
+			names = append(names, f.Name)
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
@@ -193,7 +205,7 @@ func checkAudioCopy(p Plan) error {
 				track = "the channel layout of " + track
 			}
 			why = strings.ToUpper(p.Format.Name) + " cannot hold " + track
-			if others := spec.FormatsHolding(sound, p.Format.Kind); others != "" {
+			if others := formatsHoldingCopies(p); others != "" {
 				cure = "choose " + others + ", or " + cure
 			}
 		default:

@@ -58,9 +58,9 @@ func objection(format string, args ...any) error {
 // TrackOptions names the options with which users may remove tracks.
 const TrackOptions = "audio_languages, subtitle_languages, drop_tracks"
 
-// HarmlessOptions names those that [IsHarmless] accepts.
-const HarmlessOptions = "video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, " +
-	"keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy and compression"
+// FilmOptions names those that [IsHarmless] accepts, and that are of use for replacing a film.
+const FilmOptions = "video_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, " +
+	"keyframe_interval, encoder, encoder_params, drop_dolby_layer"
 
 // IsHarmless reports whether a request only chooses how to encode.
 func IsHarmless(r spec.Request) bool {
@@ -110,8 +110,8 @@ func ForFilms(r spec.Request) (spec.Request, error) {
 	case r.AudioLanguages == spec.NoTracks:
 		return refuse("options.audio_languages", "cannot be none, because a film never loses its last audio track; name a language")
 	case !IsHarmless(rest):
-		return refuse("purpose", "this preset or these options would lose something. Choose save-space or av1, or use only "+
-			TrackOptions+", "+HarmlessOptions)
+		return refuse("purpose", "this preset or these options would lose something. Choose save-space or av1, and use only "+
+			TrackOptions+", "+FilmOptions)
 	case r.MustCopyVideo() && rest.Options == r.Options:
 		return refuse("options.video_codec", "a copy saves nothing; add audio_languages, subtitle_languages or drop_tracks")
 	}

@@ -104,17 +104,6 @@ func (f Format) LosesLayout(sound media.Stream) bool {
 	return f.Container == media.Matroska && IsPCM(sound.Codec) && sound.Channels > 1 && !ffmpeg.IsUnlabelled(sound) && !guessed
 }
 
-// FormatsHolding names the formats of a kind into which a track can be copied.
-func FormatsHolding(sound media.Stream, kind media.MediaKind) string {
-	var names []string
-	for _, f := range formats {
-		if f.Kind == kind && f.HoldsAudio(sound) {
-			names = append(names, f.Name)
-		}
-	}
-	return strings.Join(names, ", ")
-}
-
 func IsPCM(codec string) bool { return strings.HasPrefix(codec, "pcm_") }
 
 func IsTrueHD(sound media.Stream) bool { return sound.Codec == "truehd" || sound.Codec == "mlp" }

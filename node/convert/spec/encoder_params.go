@@ -153,7 +153,9 @@ func (c VideoCodec) refuseParam(name string) error {
 			return errors.New(name + " " + group.why)
 		}
 	}
-	if instead, ok := paramOptions[name]; ok {
+	instead := paramOptions[name]
+	_, ofCodec := option(c.Options, instead)
+	if ofCodec || instead == "fps" || instead == "keyframe_interval" { // these two apply to every codec
 		return fmt.Errorf("%s is not accepted here; use options.%s", name, instead)
 	}
 	return fmt.Errorf("%s is not a parameter of %s that malla knows; omit it, or choose from %s",

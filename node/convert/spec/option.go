@@ -248,7 +248,7 @@ func (o Option) readChoice(word string) (value, error) {
 	}
 	reason := "choose one of " + strings.Join(o.Values, ", ")
 	if _, isNumber := ParseNumber(word); o.Name == "preset" && !isNumber {
-		reason += "; this is the speed of the encoder, and purpose takes presets such as phone"
+		reason += "; this is the encoder speed, and purpose takes presets"
 	}
 	return value{}, &OptionError{Field: "options." + o.Name, Reason: reason}
 }

@@ -115,10 +115,14 @@ func (row *optionRow) set(o *Options, bounds Option, s string) error {
 // notApplicable explains why an option does not apply to this format or codec.
 func (f Format) notApplicable(name string, o Options) string {
 	codec, _ := f.codec(o.VideoCodec)
+	var takers []string
 	for _, other := range f.VideoCodecs {
 		if _, ok := option(f.allowed(Options{VideoCodec: other.Name, AudioCodec: o.AudioCodec}), name); ok && !other.Lossless {
-			return fmt.Sprintf("does not apply to the codec %s; omit it or choose another video_codec", codec.Name)
+			takers = append(takers, other.Name)
 		}
+	}
+	if takers != nil {
+		return fmt.Sprintf("does not apply to the codec %s; omit it or choose a video_codec from %s", codec.Name, strings.Join(takers, ", "))
 	}
 	for _, other := range f.audioCodecs {
 		if _, ok := option(f.allowed(Options{VideoCodec: o.VideoCodec, AudioCodec: other.ID}), name); ok {

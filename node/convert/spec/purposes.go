@@ -120,7 +120,7 @@ func (p Purpose) in(format string) (Purpose, error) {
 		return Purpose{}, err
 	}
 	if _, ok := f.codec(p.Options.VideoCodec); f.Kind != p.Kind || f.Kind == media.Video && !ok {
-		return Purpose{}, &OptionError{Field: "output_format", Reason: "cannot be " + f.Name + " for the purpose " + p.Name + "; omit it to get " + p.Format}
+		return Purpose{}, &OptionError{Field: "output_format", Reason: "cannot be " + f.Name + " for the purpose " + p.Name + "; choose " + p.Format}
 	}
 	p.Format = f.Name
 	return p, nil

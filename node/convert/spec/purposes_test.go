@@ -42,7 +42,7 @@ func TestPurposesAreAsks(t *testing.T) {
 		{"tv", ``, "purpose: choose one of phone, web, web-open, small, save-space, av1, lossless, podcast, music-archive"},
 		{"phone", `{"crf": 99}`, "options.crf: 99 is not in 0..51"},
 		{"podcast", `{"crf": 20}`, "options.crf: does not apply to mp3"},
-		{"lossless", `{"crf": 20}`, "options.crf: does not apply to the codec ffv1; omit it or choose another video_codec"},
+		{"lossless", `{"crf": 20}`, "options.crf: does not apply to the codec ffv1; omit it or choose a video_codec from libx264"},
 	} {
 		_, err := spec.ParseRequest(row.name, "", json.RawMessage(row.raw))
 		var oe *spec.OptionError
@@ -61,7 +61,7 @@ func TestWishes(t *testing.T) {
 		{"music-archive", "wav", ``, "v8 wav pcm_s16le", ""},
 		{"", "", ``, "", "output_format: choose one of"},
 		{"", "txt", ``, "", "output_format: choose one of"},
-		{"lossless", "mp4", ``, "", "output_format: cannot be mp4 for the purpose lossless; omit it to get mkv"},
+		{"lossless", "mp4", ``, "", "output_format: cannot be mp4 for the purpose lossless; choose mkv"},
 		{"podcast", "mp4", ``, "", "output_format: cannot be mp4"},
 		{"podcast", "txt", ``, "", "output_format: choose one of"},
 		{"tv", "mp4", ``, "", "purpose: choose one of phone,"},

@@ -259,7 +259,7 @@ export const messages = {
   'cannot be combined with the video_codec copy; omit one of them': 'no se puede usar al conservar el vídeo original: quita una de las dos opciones',
   'only one track can be the default': 'solo una pista puede ser la predeterminada',
   '%s is not a parameter of %s that malla knows; omit it, or choose from %s': 'malla no conoce {1} como parámetro de {2}: quítalo, o elige entre {3}',
-  '%s cannot hold track %s (%s); choose mkv, or use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',
+  '%s cannot hold track %s (%s); choose mkv, or omit it and use burn_subtitles': '{1} no admite la pista {2} ({3}): elige MKV, o incrusta los subtítulos',
   'must be later than from': 'debe ser posterior al inicio',
   'the file is %.1f s long; choose an earlier time': 'el archivo dura {1} s: elige un momento anterior',
   '%s or leave it out': '{+1}, o déjalo vacío',

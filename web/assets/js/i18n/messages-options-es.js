@@ -76,6 +76,8 @@ export default {
     'el telecine necesita 29,97 fotogramas por segundo, pero el vídeo tiene {1}: quita esta opción',
   'cannot have the audio_codec %s to replace films, because their audio is always copied; omit it':
     'no puede tener el códec de audio {1} para reemplazar películas, porque su audio siempre se copia: quítalo',
+  'would lose something. To replace audio files, use the format flac with no option but compression':
+    'perdería algo. Para reemplazar archivos de audio, usa el formato flac sin más opción que la compresión',
   'would lose something, or cannot be measured. To replace files, choose save-space or av1, or use only the options %s':
     'perdería algo o no se puede medir. Para reemplazar archivos, elige Ahorrar espacio (con o sin AV1), o usa solo las opciones {1}',
   'has no video to show': 'no tiene vídeo que mostrar',
@@ -105,8 +107,8 @@ export default {
   'one of %s': 'uno de estos: {1}',
   'a language code such as en, the number of a subtitle track from 1, forced, or file':
     'un código de idioma como es, el número de una pista de subtítulos a partir de 1, forced o file',
-  '%s; this is the speed of the encoder, and purpose takes presets such as phone':
-    '{+1}; esta es la velocidad del codificador, y los preajustes como phone van en purpose',
+  '%s; this is the encoder speed, and purpose takes presets':
+    '{+1}; esta es la velocidad del codificador, y los preajustes van en purpose',
   'a bitrate such as 192k': 'una tasa de bits como 192k',
   'a number such as 25, 29.97 or 30000/1001': 'un número como 25, 29.97 o 30000/1001',
   'a number': 'un número',
@@ -117,7 +119,7 @@ export default {
   'must be %s': 'debe ser {+1}',
   'applies only with another audio_codec, such as %s; omit it or choose that codec': 'solo vale con otro códec de audio, como {1}: quítalo o elige ese códec',
   'does not apply to %s; %s': 'no vale para {1}; {+2}',
-  'does not apply to the codec %s; omit it or choose another video_codec': 'no vale para el códec {1}: quítalo o elige otro códec de vídeo',
+  'does not apply to the codec %s; omit it or choose a video_codec from %s': 'no vale para el códec {1}: quítalo o elige uno de estos códecs de vídeo: {2}',
   'must be a small JSON object such as {"crf": 23}': 'debe ser un objeto JSON pequeño, como {"crf": 23}',
   'not a bitrate': 'no es una tasa de bits',
   'there is no such option; %s': 'esa opción no existe; {+1}',
@@ -129,7 +131,7 @@ export default {
     'los navegadores no reproducen HDR en H.264; omítelo, o elige el video_codec hevc, av1 o vp9',
   'does not work for the format %s: leave it out': 'no funciona con el formato {1}: omítelo',
   'the encoder speed or the CRF is not valid': 'la velocidad o el CRF no son válidos',
-  'cannot be %s for the purpose %s; omit it to get %s': 'no puede ser {1} con el preajuste {2}: omítelo para obtener {3}',
+  'cannot be %s for the purpose %s; choose %s': 'no puede ser {1} con el preajuste {2}: elige {3}',
   'the song is %s s long; choose an earlier time': 'la canción dura {1} s: elige un momento anterior',
   'SVT-AV1 keeps a level or a max_bitrate only with a constant quality; omit them, or video_bitrate and size_mb':
     'SVT-AV1 solo respeta un nivel o una tasa de bits máxima con calidad constante: quítalos, o quita la tasa de bits y el tamaño máximo',

@@ -116,8 +116,8 @@ export default {
   'the result would be incomplete': 'el resultado estaría incompleto',
   'the result would be incomplete. %s': 'el resultado estaría incompleto. {+1}',
   'the result would differ. %s': 'el resultado sería distinto. {+1}',
-  'this preset or these options would lose something. Choose save-space or av1, or use only audio_languages, subtitle_languages, drop_tracks, video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy and compression':
-    'este preajuste o estas opciones perderían algo. Elige Ahorrar espacio (con o sin AV1), o usa solo audio_languages, subtitle_languages, drop_tracks, video_codec, audio_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, preserve, drop_dolby_layer, copy y compression',
+  'this preset or these options would lose something. Choose save-space or av1, and use only audio_languages, subtitle_languages, drop_tracks, video_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, drop_dolby_layer':
+    'este preajuste o estas opciones perderían algo. Elige Ahorrar espacio (con o sin AV1), y usa solo audio_languages, subtitle_languages, drop_tracks, video_codec, crf, target_ssim, target_vmaf, target_xpsnr, per_scene, preset, profile, tune, level, max_bitrate, keyframe_interval, encoder, encoder_params, drop_dolby_layer',
   'its samples have no frames': 'sus muestras no tienen fotogramas',
   'it has no video': 'no tiene vídeo',
   'malla cannot convert it. %s': 'malla no puede convertirlo. {+1}',
