@@ -30,6 +30,7 @@ type announcer struct {
 type follower struct {
 	address    raft.ServerAddress
 	lastIndex  uint64    // last index that it accepted in the announcer's term
+	reported   uint64    // last index of its log, according to its last answer
 	sentCommit uint64    // highest commit index sent to it
 	sending    uint64    // last index on its way to a distant follower, if no commit was sent after it
 	answered   time.Time // when it last accepted a request

@@ -241,6 +241,7 @@ func (c *Cluster) startRaftLoops() {
 	c.loops.Go(func() { c.memberCheck.watch(c.ctx) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.drive) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.raiseLevel) })
+	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.recordElection) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.releaseConvertOnly) })
 	c.loops.Go(func() { c.RunAsLeader(c.ctx, c.runAutopilot) })
 	c.loops.Go(func() { c.awaitVote(c.ctx) })
@@ -328,6 +329,7 @@ func (c *Cluster) registerHandlers() {
 		}))
 	}
 	c.cfg.Link.Handle("GET "+pathStanding, http.HandlerFunc(c.serveLogStatus))
+	c.cfg.Link.Handle("GET "+pathProgress, http.HandlerFunc(c.serveProgress))
 	c.cfg.Link.Handle("POST "+pathSecret, http.HandlerFunc(c.rotation.serve))
 }
 

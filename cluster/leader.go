@@ -19,7 +19,8 @@ type leadership struct {
 	changed signal
 	halts   chan struct{} // closed when Raft is halted on this node
 
-	roleChanged func() // called as soon as Raft has won or lost the leadership
+	roleChanged func()            // called as soon as Raft has won or lost the leadership
+	resigned    func(term uint64) // called when this node's leadership has ended
 
 	mu              sync.Mutex // guards the fields below
 	leader          state.NodeID
@@ -32,7 +33,7 @@ type leadership struct {
 }
 
 func newLeadership(id state.NodeID, log *slog.Logger, changed signal) *leadership {
-	l := &leadership{id: id, log: log, changed: changed, halts: make(chan struct{}), roleChanged: func() {}}
+	l := &leadership{id: id, log: log, changed: changed, halts: make(chan struct{}), roleChanged: func() {}, resigned: func(uint64) {}}
 	l.leaderCtx, l.cancelLeaderCtx = context.WithCancel(context.Background())
 	return l
 }
@@ -106,10 +107,11 @@ func (l *leadership) begin(ctx context.Context, r *raft.Raft, committed func(ind
 // end ends this node's leadership, if there is one.
 func (l *leadership) end() {
 	l.mu.Lock()
-	resign := l.cancelTerm
+	resign, number := l.cancelTerm, l.number
 	l.term, l.cancelTerm = nil, nil
 	l.mu.Unlock()
 	if resign != nil {
+		l.resigned(number)
 		resign()
 		l.log.Info("this node is no longer the leader")
 		l.changed.notify()

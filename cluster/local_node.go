@@ -51,6 +51,7 @@ func (s *localNode) open() (err error) {
 	s.raft.fsm.configured = s.gossip.table.changed.notify
 	s.lead = newLeadership(s.cfg.ID, s.log, s.gossip.table.changed)
 	s.lead.roleChanged, s.raft.patience = s.tuneRaft, s.patienceOf
+	s.lead.resigned = func(term uint64) { s.raft.filter.lastLeader.record(s.cfg.ID, term) }
 	s.cfg.Link.SetResolver(directory{s}.address)
 	s.cfg.Link.Observe(transport.Observer{DialFailed: s.gossip.dialFailed, Accepted: s.gossip.accepted})
 	s.patient.Store(s.cfg.Timing.Network == WAN)

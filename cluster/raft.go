@@ -407,6 +407,7 @@ func (t raftTransport) send(id raft.ServerID, target raft.ServerAddress, req *ra
 	}
 	if err == nil && resp.Success {
 		t.announcer.recordAppend(id, target, req)
+		t.announcer.recordLog(id, req, resp)
 	}
 	return err
 }

@@ -24,6 +24,7 @@ type raftFilter struct {
 	*raft.NetworkTransport
 	generation *atomic.Uint64
 	stepDown   stepDown
+	lastLeader lastLeader
 	open       atomic.Int32 // one of the values below
 	passed     chan raft.RPC
 	done       chan struct{}
@@ -69,6 +70,7 @@ func (g *raftFilter) run() {
 		if _, leads := rpc.Command.(*raft.AppendEntriesRequest); leads {
 			g.stepDown.end()
 		}
+		g.lastLeader.observe(rpc.Command)
 		select {
 		case g.passed <- rpc:
 		case <-g.done:

@@ -25,6 +25,7 @@ const (
 	pathSecret  = "/cluster/secret"  // to any member: fetch the next secret and old token keys
 
 	pathStanding = "/cluster/standing" // to any node: report its log status
+	pathProgress = "/cluster/progress" // to the leader: report how far all logs are
 	pathBelong   = "/cluster/belong"   // to any member: is the sender a member?
 	pathTwin     = "/cluster/twin"     // to a process with the same ID: which started first?
 

@@ -203,6 +203,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"FinishTask":     decodeAs[FinishTask],
 	"FailTask":       decodeAs[FailTask],
 	"RecordPaces":    decodeAs[RecordPaces],
+	"RecordElection": decodeAs[RecordElection],
 	"ReleaseTasks":   decodeAs[ReleaseTasks],
 	"AddShare":       decodeAs[AddShare],
 	"RemoveShare":    decodeAs[RemoveShare],

@@ -70,7 +70,7 @@ var tables = [][]anyTable{
 	8:  {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
 	9:  {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
 	10: {&successions, &helpers, &hostKeys},
-	11: {&fileChecks},
+	11: {&fileChecks, &elections},
 }
 
 func (tb *table[T]) tableName() string { return tb.Name }

@@ -96,7 +96,7 @@ func compareStored(t *testing.T, was, now map[string]map[string]any) {
 	for name, old := range was {
 		table, _, _ := strings.Cut(name, " ")
 		switch table {
-		case "", "agreements", "nodes", "requests", "rotations":
+		case "", "agreements", "elections", "nodes", "requests", "rotations":
 			continue // of the mesh itself, which goes on
 		case "sources":
 			continue // the disks of these folders are not here
