@@ -179,14 +179,20 @@ func (a *API) waitStarted(ctx context.Context, rt endpoint.Route) error {
 	if statelessRoutes[rt.Path] || rt.Path == api.ShrinkPath { // without shrinking, the node may never be ready
 		return nil
 	}
-	err := a.cfg.Mesh.Begun()
+	begun := func() error {
+		if servedWhenIsolated[rt.Path] && a.cfg.Loaded != nil && a.cfg.Loaded() {
+			return nil
+		}
+		return a.cfg.Mesh.Begun()
+	}
+	err := begun()
 	if err == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timing.StartupWait)
 	defer cancel()
 	for err != nil && retry.Sleep(ctx, 20*time.Millisecond) {
-		err = a.cfg.Mesh.Begun()
+		err = begun()
 	}
 	if err != nil {
 		return state.Errorf(state.NoLeader, "this node has just started and is not ready: %s%s", err, offlineHint(a.cfg.State.View()))

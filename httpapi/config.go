@@ -120,6 +120,7 @@ type Config struct {
 	// like Library.Import, but uses the upload's reserved space; nil: that is released first
 	Arrive    func(context.Context, state.Arrival) (state.Media, uint64, error)
 	Apart     func() time.Duration // returns for how long this node may have missed commits; nil: it never does
+	Loaded    func() bool          // reports whether a node that has never been ready has loaded its old state, to describe the mesh; nil: never
 	Overruled OverruledFunc        // nil: no node has overridden flags
 	History   *History             // metrics history of the mesh; nil: none is kept
 	// called while somebody watches the node status, so that failures are detected sooner; may be nil
@@ -129,6 +130,7 @@ type Config struct {
 	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // like NewJoinCode, for convert-only codes that begin with these URLs
 	Shrink        nodes.ShrinkFunc                                                 // nil: refused
 	Cards         nodes.CardsFunc                                                  // nil: no node has graphics cards
+	Raft          nodes.RaftFunc                                                   // nil: the log's progress is unknown
 
 	TokenKeys    func() [][]byte // returns the mesh's secret keys, at least 32 bytes each; the first signs, all are accepted
 	MeshID       string          // public, hexadecimal

@@ -39,6 +39,8 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		NewJoinCode:   cfg.NewJoinCode,
 		Shrink:        cfg.Shrink,
 		Cards:         cfg.Cards,
+		Raft:          cfg.Raft,
+		CutOff:        a.cutOff,
 		NewHelperCode: cfg.NewHelperCode,
 		Backup:        cfg.Backup,
 	}

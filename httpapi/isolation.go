@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // servedWhenIsolated is the set of routes that a node serves however long it has been isolated. They describe
@@ -16,6 +17,7 @@ var servedWhenIsolated = map[string]bool{
 	"/formats":         true,
 	"/workers/stats":   true,
 	"/workers/history": true,
+	api.RaftPath:       true,
 	"/sd":              true,
 	"/openapi.json":    true,
 }
@@ -44,8 +46,19 @@ func (a *API) checkIsolation(view *state.View) error {
 		return nil
 	}
 	return state.Errorf(state.NoLeader,
-		"this node has been disconnected from the mesh for %s, which is more than the setting cut-off allows, and can no longer check your permissions: use another node, or try again when it reconnects%s",
+		"this node has been disconnected from the mesh for %s, which is more than the setting cut-off allows, and can no longer check your permissions: start the other nodes or check the network; if they are running, use one of them%s",
 		apart.Round(time.Second), offlineHint(view))
+}
+
+// cutOff is the [nodes.CutOffFunc] of this node.
+func (a *API) cutOff(view *state.View) (refuses bool, left time.Duration) {
+	if a.cfg.Mesh.Begun() != nil || a.checkIsolation(view) != nil {
+		return true, 0
+	}
+	if most := a.settings(view).CutOff; most > 0 && a.isIsolated() {
+		return false, max(time.Second, most-a.cfg.Apart())
+	}
+	return false, 0
 }
 
 // offlineHint returns a sentence that names the setting offline, if the mesh has it turned off and

@@ -96,7 +96,7 @@ func TestRights(t *testing.T) {
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
 		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok},
 		"GET /jobs/:id/comparison": {signIn, ok, none, none},
-		"GET /queue/stats":         users, "GET /workers/stats": all, "GET /workers/history": all,
+		"GET /queue/stats":         users, "GET /workers/stats": all, "GET /workers/history": all, "GET /cluster/raft": all,
 		"GET /cluster/work": {signIn, denied, denied, ok}, "GET /cluster/lost": {signIn, denied, denied, ok},
 		"POST /share/:ref": owned, "GET /shares": users, "POST /shares": {signIn, ok, wrong, wrong},
 		"PATCH /shares/:id": owned, "DELETE /shares/:id": owned, "GET /s/:token": all,

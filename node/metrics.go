@@ -18,8 +18,8 @@ import (
 	"malla/node/stream"
 )
 
-// This file defines all metrics of a node except those of the API (see httpapi/metrics.go). The
-// names without the prefix malla_ come from the legacy API; dashboards depend on them.
+// This file defines all metrics of a node except those of the API (httpapi/metrics.go) and of Raft (raft_status.go).
+// The names without the prefix malla_ come from the legacy API; dashboards depend on them.
 
 // newRegistry returns a registry with the metrics of the process, the Go runtime, and the Raft and
 // gossip libraries (raft_… and memberlist_…).

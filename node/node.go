@@ -455,7 +455,7 @@ func (n *Node) openWork() error {
 		return err
 	}
 	n.worker = worker.New(work)
-	n.metrics.MustRegister(collector{n.readMetrics})
+	n.metrics.MustRegister(collector{n.readMetrics}, raftCollector{n})
 	n.peers.worker = n.worker
 	n.link.Handle("GET "+progressPath, http.HandlerFunc(n.peers.serveProgress))
 	n.leader = &leader{
@@ -566,6 +566,8 @@ func (n *Node) openAPI() error {
 		NewHelperCode:  func(ctx context.Context, urls ...string) (joincode.Code, error) { return n.host.NewCode(ctx, urls...) },
 		Shrink:         n.shrink,
 		Cards:          n.cardsOf,
+		Raft:           n.raftPositions,
+		Loaded:         func() bool { return !n.cluster.LastContact().IsZero() },
 		JellyfinDir:    filepath.Join(n.cfg.Data, "jellyfin"),
 		HTTPS:          n.secureHost(),
 		SearchTMDBPage: n.metadata.Search,

@@ -17,6 +17,8 @@ type Finding struct {
 	// for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
 	Files string `json:"files,omitempty"`
 	Edge  bool   `json:"edge,omitempty"` // one more failure would make the mesh read-only
+	// the node that answers has no majority, and refuses to read too. Until then, left_seconds says how long it still reads
+	CutOff bool `json:"cut_off,omitempty"`
 	// for offline nodes that cannot be removed because the mesh is read-only. start: they may soon be back; shrink: it has two nodes; recover: it has more
 	Cure     string   `json:"cure,omitempty"`
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
@@ -43,6 +45,7 @@ const (
 	FoundMoved       = "moved"       // it has found no other node since its address changed
 	FoundUnreachable = "unreachable" // running nodes cannot be reached by others
 
+	FoundCutOff   = "cutoff"   // the node that answers refuses to read too: it has had no leader since its start, or for longer than the setting cut_off
 	FoundStopped  = "stopped"  // too few voters are reachable: the mesh is read-only
 	FoundGone     = "gone"     // nodes are dead
 	FoundLost     = "lost"     // some files have chunks that no disk has

@@ -47,11 +47,10 @@ func (f Finding) String() string {
 	case FoundUnreachable:
 		return fmt.Sprintf("%s cannot reach %s, although %s running: open %s --peer and --gossip ports in the firewall (by default 7947 and 7946), or check the VPN",
 			strings.Join(f.From, ", "), who, plural("it is", "they are"), its)
+	case FoundCutOff:
+		return who + " does not list or play files until it has a leader again, because it would not learn if somebody lost access (see the setting cut-off)"
 	case FoundStopped:
-		if len(f.Nodes) == 0 {
-			return fmt.Sprintf("only %d of %d voting nodes can be reached, so the mesh is read-only", f.Count, f.Of)
-		}
-		return fmt.Sprintf("only %d of %d voting nodes are online, so the mesh is read-only: start %s again", f.Count, f.Of, who)
+		return f.stoppedText()
 	case FoundGone, FoundOff, FoundSilent:
 		what := map[string]string{FoundGone: are + " offline", FoundOff: are + " stopped", FoundSilent: are + " unresponsive"}[f.Kind]
 		if f.For > 0 {
@@ -129,6 +128,25 @@ func (f Finding) String() string {
 		return "FFmpeg on " + who + " is not sandboxed and can open any file that malla can: check the node's log for the cause and a fix"
 	}
 	return f.Kind + " " + who
+}
+
+// stoppedText returns the message for a mesh without a majority.
+func (f Finding) stoppedText() string {
+	effect := "the mesh is read-only"
+	switch {
+	case f.CutOff:
+		effect = "nothing can be saved"
+	case f.Left > 0:
+		effect += ", and this node stops playing files in " + span(f.Left)
+	}
+	if len(f.Nodes) == 0 {
+		return fmt.Sprintf("only %d of %d voting nodes can be reached, so %s", f.Count, f.Of, effect)
+	}
+	are := "are"
+	if f.Count == 1 {
+		are = "is"
+	}
+	return fmt.Sprintf("only %d of %d voting nodes %s online, so %s: start %s again", f.Count, f.Of, are, effect, strings.Join(f.Nodes, ", "))
 }
 
 // giveUp says how to do without offline nodes.

@@ -58,6 +58,15 @@ type WorkerStats struct {
 	Storage  Storage   `json:"storage"`
 
 	OfflineMode bool `json:"offline_mode,omitempty"` // the setting offline is on
+
+	Format FormatLevel `json:"format,omitzero"`
+}
+
+// FormatLevel says which format the stored data has. It rises once all nodes support a newer one.
+type FormatLevel struct {
+	Level  int  `json:"level"`          // of the mesh
+	Newest int  `json:"newest"`         // that the answering node supports
+	Held   bool `json:"held,omitempty"` // the setting upgrade keeps the level from rising
 }
 
 // VersionInfo describes the node that responded.

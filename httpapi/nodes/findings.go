@@ -33,6 +33,9 @@ type healthInput struct {
 	offline   bool           // offline mode is on
 	now       time.Time
 
+	cutOff   bool          // the node that answers refuses to read
+	readsFor time.Duration // until it will; 0 if that is not expected
+
 	unreplicated []state.NodeID // the node of each served folder with files that no other node has
 
 	converters []api.NodeStatus // the convert-only nodes, which [healthInput.findings] moves out of nodes
@@ -48,7 +51,8 @@ func (s healthInput) findings() []api.Finding {
 	}
 	s.nodes = slices.DeleteFunc(slices.Clone(s.nodes), func(n api.NodeStatus) bool { return n.ConvertOnly && n.Role != "voter" && n.Role != "leader" })
 	for _, look := range []func(healthInput) []api.Finding{
-		healthInput.checkNetwork, healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks,
+		healthInput.checkNetwork, healthInput.checkQuorum, healthInput.checkCutOff, healthInput.checkOffline,
+		healthInput.checkLostFiles, healthInput.checkDisks,
 		healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates,
 		healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize,
 		healthInput.checkFolders, healthInput.checkZones, healthInput.checkRatings,
@@ -127,7 +131,14 @@ func (s healthInput) checkQuorum() []api.Finding {
 	if s.hasNoNetwork() {
 		missing = nil // they may well be running
 	}
-	return []api.Finding{{Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters}}
+	return []api.Finding{{Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters, CutOff: s.cutOff, Left: int64(s.readsFor.Seconds())}}
+}
+
+// A CutOffFunc reports whether this node refuses to read for lack of a leader. Until it does, left is the time that remains, if there is a limit.
+type CutOffFunc func(*state.View) (refuses bool, left time.Duration)
+
+func (s healthInput) checkCutOff() []api.Finding {
+	return s.findingFor(api.FoundCutOff, api.Bad, func(n api.NodeStatus) bool { return n.Self && s.cutOff })
 }
 
 // checkOffline reports nodes that do not respond.

@@ -52,11 +52,16 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	stats.Storage, stats.OfflineMode = s.History.Storage(), view.OfflineMode()
 	lost, gone := countLost(view)
 	made, _ := view.Recovery()
-	stats.Findings = healthInput{
+	health := healthInput{
 		recovery: made, offline: stats.OfflineMode, ratings: view.CountAgeProblems(),
 		lost: lost, lostBytes: gone, uncopied: servedOnlyByOffline(view, nodes), unreplicated: unreplicatedFolders(view),
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
-	}.findings()
+	}
+	if s.CutOff != nil {
+		health.cutOff, health.readsFor = s.CutOff(view)
+	}
+	stats.Findings = health.findings()
+	stats.Format = api.FormatLevel{Level: view.Level(), Newest: state.Level, Held: view.LevelHeld()}
 	return stats
 }
 

@@ -23,6 +23,8 @@ type Server struct {
 	NewJoinCode   func() joincode.Code                                             // may be nil
 	NewHelperCode func(ctx context.Context, urls ...string) (joincode.Code, error) // may be nil
 	Shrink        ShrinkFunc                                                       // may be nil
+	Raft          RaftFunc                                                         // may be nil
+	CutOff        CutOffFunc                                                       // may be nil
 	Cards         CardsFunc                                                        // may be nil
 	Backup        func(ctx context.Context, w io.Writer, files bool) error         // may be nil
 }
@@ -95,6 +97,19 @@ func (s *Server) Routes() []endpoint.Group {
 				Text:  "List the nodes of the mesh",
 				More:  "Administrators also see load, disks and versions.",
 				Gives: api.NodeList{},
+			},
+		},
+		{
+			Method: "GET",
+			Path:   api.RaftPath,
+			Right:  auth.Anyone,
+			Scope:  auth.AnyScope,
+			Handle: s.handle(call.raftStatus),
+			Doc: doc{
+				ID:    "getRaftStatus",
+				Text:  "Get Raft's term, how far each node's log is, and the last elections",
+				More:  "It also works on a node that has lost its majority.",
+				Gives: api.RaftStatus{},
 			},
 		},
 		{
