@@ -63,7 +63,7 @@ func TestFailoverToNodesThatJoinedLater(t *testing.T) {
 	m.Node(0).RestartOffline()
 	road.leadTo(t, m.Node(0).URL())
 	m.Node(1).Change(func(cfg *node.Config) { cfg.Join = []string{m.Node(0).GossipAddr()} })
-	m.Node(1).Restart() // a node that restarts alone answers no questions
+	m.Node(1).Restart() // a node that restarts alone sends no events
 	do(t, page, "see the nodes return", visible(chromedp.CSS(fmt.Sprintf(`#node-cards [data-node=%q]`, m.Node(0).Name()))))
 	if news := eval[string](t, page, `firstNews`); strings.HasPrefix(news, m.Node(0).Name()+" has ") {
 		t.Errorf("the page says %q, as it did before that node returned", news)

@@ -105,6 +105,8 @@ func forgets(t *testing.T, page context.Context, m *nodetest.Mesh, press func(ac
 	m.Add(func(_ int, cfg *node.Config) { cfg.Copies = 1 })
 	m.WaitVotes()
 	says("Everything is fine.")
+	reads(t, page, fmt.Sprintf(`#raft-nodes [data-node=%q] [data-what="lag"]`, m.Node(2).Name()), "0")
+	reads(t, page, `#raft-elections [data-cause="created"] [data-what="cause"]`, "The mesh was created")
 	gone := m.Node(1).Name()
 	m.Node(1).Kill()
 	says(gone + " has been offline for")

@@ -440,6 +440,8 @@ export const changeSettings = (/** @type {object} */ to) => call('/settings', { 
 export const work = async () => (await call('/cluster/work', { quiet: true })).users;
 /** @type {() => Promise<{last_at?: string, with_files?: boolean, overdue: boolean}>} */
 export const backupStatus = () => call('/cluster/backup/status', { quiet: true });
+/** @type {() => Promise<import('./machines/raft.js').RaftStatus>} */
+export const raftStatus = () => call('/cluster/raft', { quiet: true });
 export const lostFiles = () => call('/cluster/lost');
 const aboutJoining = { no_leader: 'join.noMajority', unavailable: 'join.noMajority' };
 export const joinCodes = async () => (await call('/cluster/join-codes', { quiet: true })).codes;

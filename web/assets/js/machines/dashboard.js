@@ -2,7 +2,7 @@
 // The dashboard: health, activity, risks and recommended actions. It needs no sign-in: anonymous visitors see the data from /workers/stats,
 // and conversions with masked names. Users see the names of their own.
 //
-// For tests and scripts: see findings.js, zonecards.js, nodecards.js, meshactivity.js and charts.js; #dash-links.
+// For tests and scripts: see findings.js, zonecards.js, nodecards.js, meshactivity.js, raft.js and charts.js; #dash-links.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -20,6 +20,7 @@ import { ForWhom, Recent, Storage } from './meshactivity.js';
 import { Nodes } from './nodecards.js';
 import { Button, icon } from '../ui/components.js';
 import { Past } from './charts.js';
+import { Raft } from './raft.js';
 import { openSecret } from './secret.js';
 import { loadSources, Sources, sources } from '../settings/sources.js';
 import { user } from '../state.js';
@@ -45,6 +46,7 @@ const failure = signal('');
 const jobs = new List({ id: (job) => job.job_id, order: eventOrder, fetch: async () => ({ items: await api.publicJobs(recent) }) });
 const ownNames = signal(/** @type {Map<string, string>} */ (new Map())); // job id -> file name, of the user's own recent jobs
 const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
+const raft = signal(/** @type {import('./raft.js').RaftStatus | null} */ (null));
 const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
 const lines = signal(/** @type {Map<string, number | undefined>} */ (new Map())); // bytes per second, by the name of a convert-only node
 const flags = signal(/** @type {import('../settings/meshsettings.js').Overruled[]} */ ([]));
@@ -63,6 +65,7 @@ const loadOwnNames = () => user.peek() && api.list('jobs', { limit: recent }).th
 }, () => {}); // they stay masked
 const loadOwnNamesSoon = calm(loadOwnNames, 100);
 const loadPast = () => api.history().then((all) => { moments.value = all; }, () => {});
+const loadRaft = () => api.raftStatus().then((now) => { raft.value = now; }, () => { raft.value = null; });
 const isAdmin = () => user.peek()?.role === 'admin';
 const loadWork = () => isAdmin() && api.work().then((all) => { work.value = all; }, () => {});
 const loadFolders = () => isAdmin() && loadSources();
@@ -82,6 +85,7 @@ function load() {
   jobs.load(); // the dashboard works without them
   loadOwnNames();
   loadPast();
+  loadRaft();
   loadWork();
   loadFolders();
   loadHomes();
@@ -99,7 +103,8 @@ function watch() {
   live.resync.on(load);
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
   const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery),
-    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery), setInterval(seen(loadLines), workEvery)];
+    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery), setInterval(seen(loadLines), workEvery),
+    setInterval(seen(loadRaft), pollEvery)];
   const unwatch = unreachable.subscribe((is) => { if (is) failure.value = t('error.network'); }); // until new stats arrive
   load();
   return () => {
@@ -140,6 +145,7 @@ export function Dashboard() {
     h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }),
       isFirst && h(ForWhom, { users: work.value }),
       isFirst && h(Sources, { nodes: workers.filter((node) => !node.convert_only).length }), user.value && h(Links, { isAdmin: isFirst })),
+    raft.value && h(Raft, { key: 'raft', status: raft.value }),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: named, isAdmin: isFirst }),
   ];
