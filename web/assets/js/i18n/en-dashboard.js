@@ -246,6 +246,8 @@ export default {
   'store.copies.some': 'some',
   'store.copies.hint': 'Copying, about {time} left.',
   'store.copies.now': 'Copying…',
+  'store.copies.online': 'Every file has the chosen number of copies, or one on each node that is online.',
+  'store.copies.stopped': 'Copies are not replaced while most nodes are offline.',
   'store.copies.all': 'Every file has the chosen number of copies.',
   'store.copies.external': 'Files in external folders are on one node only.',
   'store.copies.alone': 'With one node, there are no copies.',

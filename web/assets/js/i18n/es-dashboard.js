@@ -246,6 +246,8 @@ export default {
   'store.copies.some': 'algunas',
   'store.copies.hint': 'Copiando; tiempo restante: aprox. {time}.',
   'store.copies.now': 'Copiando…',
+  'store.copies.online': 'Cada archivo tiene el número de copias elegido, o una en cada nodo en línea.',
+  'store.copies.stopped': 'Las copias no se reponen mientras la mayoría de los nodos estén desconectados.',
   'store.copies.all': 'Cada archivo tiene el número de copias elegido.',
   'store.copies.external': 'Los archivos de carpetas externas están en un solo nodo.',
   'store.copies.alone': 'Con un solo nodo no hay copias.',

@@ -142,10 +142,10 @@ export function Dashboard() {
       flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes, findings, isAdmin: isFirst, done: loadStats }),
+    raft.value && h(Raft, { key: 'raft', status: raft.value }),
     h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }),
       isFirst && h(ForWhom, { users: work.value }),
       isFirst && h(Sources, { nodes: workers.filter((node) => !node.convert_only).length }), user.value && h(Links, { isAdmin: isFirst })),
-    raft.value && h(Raft, { key: 'raft', status: raft.value }),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: named, isAdmin: isFirst }),
   ];

@@ -18,12 +18,14 @@ import { Empty, icon } from '../ui/components.js';
 const grace = 90; // seconds until a missing node's files are reported as lacking copies
 
 /** Kinds of findings that mean that some files have no second copy, with the key of their hint. @type {Record<string, string>} */
-const uncopied = { alone: 'alone', lost: 'lost', waiting: 'single', refused: 'single', external: 'external' };
+const uncopied = { alone: 'alone', lost: 'lost', stopped: 'stopped', waiting: 'single', refused: 'single', external: 'external' };
 
 /** @param {{store: Store, findings: Finding[], sources: import('../settings/sources.js').Source[]}} props */
 export function Storage({ store: { files_bytes: files, room_bytes: room, full_in_seconds: full = 0 }, findings, sources }) {
   const lacking = findings.find(({ kind }) => kind === 'copies');
-  const isWaiting = !lacking && files > 0 && findings.some(({ kind, for_seconds: since = 0 }) => ['gone', 'off', 'silent'].includes(kind) && since < grace);
+  const offline = findings.filter(({ kind }) => ['gone', 'off', 'silent'].includes(kind));
+  const isWaiting = !lacking && files > 0 && offline.some(({ for_seconds: since = 0, cure }) => since < grace && !cure);
+  const fine = offline.length > 0 ? 'store.copies.online' : 'store.copies.all';
   const isUnread = sources.some(({ copies, unhashed = 0 }) => copies > 0 && unhashed > 0);
   const cause = Object.keys(uncopied).find((name) => findings.some(({ kind }) => kind === name));
   const why = (isWaiting && t('store.copies.soon')) || (cause && t('store.copies.' + uncopied[cause])) || (isUnread && t('store.copies.unread'));
@@ -38,7 +40,7 @@ export function Storage({ store: { files_bytes: files, room_bytes: room, full_in
       room > 0 && h(Fact, { what: 'full', name: t('store.full'), hint: t('store.full.hint') }, full > 0 && full < 400 * 86400 ? long(full) : t('store.never')),
       h(Fact, {
         what: 'copies', name: t('store.copies'),
-        hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t('store.copies.all'),
+        hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t(fine),
       }, lacking ? bytes(size) : t(amount))));
 }
 

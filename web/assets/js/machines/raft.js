@@ -35,7 +35,7 @@ export function Raft({ status: { term, leader, commit_index: commit, nodes, elec
 
 /** @param {{id: string, name: string, columns: string[], children?: import('../ui/components.js').Children}} props */
 const Table = ({ id, name, columns, children }) => h('div', { class: 'card table-box' },
-  h('table', { class: 'job-table', 'aria-label': name },
+  h('table', { class: 'job-table raft-table', 'aria-label': name },
     h('thead', null, h('tr', null, columns.map((column) => h('th', { key: column, scope: 'col' }, t('raft.col.' + column))))),
     h('tbody', { id }, children)));
 
@@ -47,7 +47,7 @@ function NodeRow({ node: { name, role, state, log_index: index, log_lag: lag } }
   const words = ['nodes.role.' + role, state === 'alive' ? '' : 'nodes.state.' + state].filter(has).map((key) => t(key));
   const entries = (/** @type {number | undefined} */ n) => (n === undefined ? t('raft.unknown') : decimal(n));
   return h('tr', { 'data-node': name },
-    h('td', { class: 'cell-name' }, h('bdi', null, name)), h('td', { class: 'cell-status' }, words.join(', ')),
+    h('td', { class: 'cell-name' }, h('bdi', null, name)), h('td', null, words.join(', ')),
     cell('log', entries(index)), cell('lag', entries(lag)));
 }
 
