@@ -78,7 +78,7 @@ type MediaQuery struct {
 	Sort   string // name, created, size or duration; a leading - reverses the order
 	Limit  int    // items per page; 0: all
 	Cursor string // Next of the previous page
-	Lost   bool   // only damaged files
+	Lost   bool   // only lost files
 }
 
 // Media lists the items that match q.
@@ -325,7 +325,7 @@ func (c *Client) Work(ctx context.Context) ([]UserWork, error) {
 	return work.Users, err
 }
 
-// Lost lists the damaged files of all users: those with chunks that no disk has. It is for
+// Lost lists the lost files of all users: those with chunks that no disk has. It is for
 // administrators; other users find their own with [MediaQuery].Lost.
 func (c *Client) Lost(ctx context.Context) (LostFiles, error) {
 	return get[LostFiles](ctx, c, "/cluster/lost")

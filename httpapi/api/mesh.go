@@ -230,7 +230,7 @@ type MomentList struct {
 	Moments []Moment `json:"moments"`
 }
 
-// A LostFile is a damaged file: parts of it are missing from all disks. It is repaired when they
+// A LostFile is a file of which parts are missing from all disks. It is repaired when they
 // reappear, from the original, a backup or an old disk.
 type LostFile struct {
 	ID     string    `json:"id"`
@@ -241,7 +241,7 @@ type LostFile struct {
 	LostAt time.Time `json:"lost_at"` // when the loss was detected
 }
 
-// LostFiles lists the first damaged files, with totals.
+// LostFiles lists the first lost files, with totals.
 type LostFiles struct {
 	Files []LostFile `json:"files"`
 	Total int        `json:"total"`
