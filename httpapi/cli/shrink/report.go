@@ -3,8 +3,11 @@ package shrink
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -168,14 +171,22 @@ func (r *reporter) failed(path string, err error) {
 	r.stays(&film{path: path, err: err}, Result{})
 }
 
+// failureText names the ids of this process if they lack a permission. In a container or a service, people do not see them.
+func failureText(err error) string {
+	if errors.Is(err, fs.ErrPermission) && os.Geteuid() >= 0 { // Windows has no ids
+		return fmt.Sprintf("%v for user %d and group %d", err, os.Geteuid(), os.Getegid())
+	}
+	return err.Error()
+}
+
 // stays completes and prints the result of a film with a reason or an error. The caller holds r.mu.
 func (r *reporter) stays(f *film, result Result) {
 	result.Path, result.Size, result.Codec = f.path, f.size, f.Codec
 	now, text := told{what: string(f.reason.Code), size: f.size}, ""
 	if f.err != nil {
 		r.total.Failed++
-		result.Status, result.Error = "failed", f.err.Error()
-		now.what, now.failed, text = result.Error, time.Now(), fmt.Sprintf("Failed: %s: %v", f.path, f.err)
+		result.Status, result.Error = "failed", failureText(f.err)
+		now.what, now.failed, text = result.Error, time.Now(), fmt.Sprintf("Failed: %s: %s", f.path, result.Error)
 	} else {
 		r.total.Skipped++
 		r.total.Reasons[f.reason.Code]++
