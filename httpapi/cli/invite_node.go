@@ -85,6 +85,7 @@ func (c NodesInviteCmd) Run(env *Env, s *session) error {
 		}
 		fmt.Fprintf(env.Stderr, "%s\nFor a storing node, run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n",
 			kindsOfNode, where, sanitize(strings.Join(made.Addresses, " or ")))
+		s.warnIfInternal(env, made.Addresses, "Computers outside it can only join with --convert-only.")
 	}
 	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))
 }
@@ -108,6 +109,8 @@ func (c NodesInviteCmd) inviteConvertOnly(env *Env, s *session) error {
 			kindsOfNode, formatTime(made.ExpiresAt), sanitize(strings.Join(made.Addresses, " or ")))
 		if !slices.ContainsFunc(made.Addresses, func(address string) bool { return !isLoopbackURL(address) }) {
 			fmt.Fprint(env.Stderr, "Warning: other computers cannot reach that address. Name one that they can reach with --url.\n\n")
+		} else {
+			s.warnIfInternal(env, made.Addresses, "For computers outside it, name another address with --url.")
 		}
 	}
 	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))

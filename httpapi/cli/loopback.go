@@ -51,6 +51,38 @@ func onNetwork(link string, nodes []api.NodeStatus) (other string) {
 	return other
 }
 
+// warnIfInternal says on standard error if the addresses of a join code do not lead out of the network of the nodes.
+func (s *session) warnIfInternal(env *Env, addresses []string, advice string) {
+	nodes, _ := s.Nodes(env.ctx) // without them, there is no warning
+	if areInternal(addresses, nodes) {
+		fmt.Fprintf(env.Stderr, "Warning: this code works only in the network of the nodes, such as that of Docker. %s\n\n", advice)
+	}
+}
+
+// areInternal reports whether some addresses are those of nodes that have another one for clients, and all others are loopback
+// addresses. Each is a URL or host:port.
+func areInternal(addresses []string, nodes []api.NodeStatus) (found bool) {
+	internal := map[string]bool{}
+	for _, n := range nodes {
+		if at, err := url.Parse(n.InternalURL); err == nil && n.InternalURL != "" {
+			internal[at.Hostname()] = true
+		}
+	}
+	for _, address := range addresses {
+		if !strings.Contains(address, "://") {
+			address = "http://" + address
+		}
+		if isLoopbackURL(address) {
+			continue
+		}
+		if at, err := url.Parse(address); err != nil || !internal[at.Hostname()] {
+			return false
+		}
+		found = true
+	}
+	return found
+}
+
 // isLoopbackURL reports whether a URL leads to the machine on which it is used.
 func isLoopbackURL(link string) bool {
 	u, err := url.Parse(link)

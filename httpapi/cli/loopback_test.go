@@ -25,3 +25,22 @@ func TestLoopbackLinksAreOfferedOnTheNetwork(t *testing.T) {
 		}
 	}
 }
+
+func TestJoinCodesIntoContainersAreInternal(t *testing.T) {
+	nodes := []api.NodeStatus{{URL: "http://localhost:8001", InternalURL: "http://172.18.0.2:8000"}, {URL: "http://192.0.2.1:8000"}}
+	for _, row := range []struct {
+		name      string
+		addresses []string
+		want      bool
+	}{
+		{"the peer port of a container", []string{"172.18.0.2:7947"}, true},
+		{"a container and localhost", []string{"http://localhost:8001", "http://172.18.0.2:8000"}, true},
+		{"a container and its host's name", []string{"http://nas:8001", "http://172.18.0.2:8000"}, false},
+		{"a container and another node", []string{"172.18.0.2:7947", "192.0.2.1:7947"}, false},
+		{"only loopback, which has its own warning", []string{"127.0.0.1:7947"}, false},
+	} {
+		if got := areInternal(row.addresses, nodes); got != row.want {
+			t.Errorf("%s: got %v, want %v", row.name, got, row.want)
+		}
+	}
+}
