@@ -71,3 +71,26 @@ func TestLevelIsHeldByTheFlag(t *testing.T) {
 		t.Errorf("without the flag it stays at level %d, want %v", level, state.Level)
 	}
 }
+
+// TestNodeURLFollowsTheLevelAtOnce: the first clients of a new mesh must not learn addresses that they cannot reach.
+func TestNodeURLFollowsTheLevelAtOnce(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		m.timing.Raft = time.Second
+		n := m.add("n0")
+		n.change = func(c *Config) { c.URL = "http://nas:8001" }
+		m.start(n)
+		poll.Until(t, "it can be used", func() error { return cmp.Or(n.c.Begun(), n.c.LevelCommitted()) })
+		usable := time.Now()
+		poll.Until(t, "its record has the URL", func() error {
+			if record, _ := n.c.cfg.State.View().Node(n.id()); record.URL == "" {
+				return errors.New("it has none")
+			}
+			return nil
+		})
+		if took := time.Since(usable); took > m.timing.Raft {
+			t.Errorf("got the URL after %v, want it within %v", took, m.timing.Raft)
+		}
+	})
+}

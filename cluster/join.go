@@ -391,9 +391,13 @@ func (e *joiner) keepRegistered(ctx context.Context) {
 				retry.Sleep(ctx, e.cfg.Timing.Join) // a refusal takes log entries, and the attempt itself may have closed changed
 			}
 		}
+		pause := 10 * e.cfg.Timing.Raft
+		if have.URL != e.cfg.URL { // it waits for the format level, and clients get a wrong address until then
+			pause = e.cfg.Timing.Raft / 4
+		}
 		select {
 		case <-changed:
-		case <-time.After(10 * e.cfg.Timing.Raft):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return
 		}
