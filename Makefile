@@ -66,7 +66,7 @@ machines: ## test the packages in three systemd containers: follow docs/deploy/s
 	@$(MAKE) --no-print-directory build
 	.ci/package/machines
 
-containers: ## test the Compose files with the local Docker: follow docs/deploy/compose.md, then kill a node and upgrade all nodes under load
+containers: ## test the Compose files with the local Docker: follow docs/deploy/compose.md, kill and upgrade nodes under load, and shrink a folder
 	@.ci/install go ffmpeg shelltools
 	@$(MAKE) --no-print-directory build
 	.ci/package/containers

@@ -2,10 +2,11 @@
 #
 #   echo "MALLA_SECRET=$(openssl rand -hex 32)" > .env && chmod 600 .env     # once: create the shared secret of the mesh
 #   docker compose up --build --detach --wait
-#   docker compose logs | grep setup=      # the one-time setup link for the first administrator; open it on port 8001
+#   docker compose logs | grep setup=      # open one of these links to create the first administrator
 #   docker compose up --detach --scale converter=4      # add four convert-only nodes
 #
 # Web page and API: http://localhost:8001, :8002 or :8003. Grafana: http://localhost:3000, Prometheus: :9090.
+# To use the nodes from other computers, add this machine's name or address to .env, such as MALLA_HOST=nas.local.
 # Every image name can be replaced in .env: MALLA_IMAGE, MALLA_BUILDER, MALLA_RUNTIME, PROMETHEUS_IMAGE, GRAFANA_IMAGE.
 
 x-settings: &settings
@@ -36,6 +37,7 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
 
 services:
+  # Browsers and commands reach a node at its MALLA_NODE_URL, so change that with the port. Nodes and Prometheus use Docker's network.
   node1:
     <<: *node
     build:
@@ -45,19 +47,19 @@ services:
         RUNTIME: ${MALLA_RUNTIME:-debian:trixie-slim}
         VERSION: ${MALLA_VERSION:-}
     pull_policy: missing
-    environment: {<<: *settings, MALLA_NAME: node1}
+    environment: {<<: *settings, MALLA_NAME: node1, MALLA_NODE_URL: "http://${MALLA_HOST:-localhost}:8001"}
     ports: ["8001:8000"]
     volumes: ["node1:/data"]
 
   node2:
     <<: *node
-    environment: {<<: *settings, MALLA_NAME: node2}
+    environment: {<<: *settings, MALLA_NAME: node2, MALLA_NODE_URL: "http://${MALLA_HOST:-localhost}:8002"}
     ports: ["8002:8000"]
     volumes: ["node2:/data"]
 
   node3:
     <<: *node
-    environment: {<<: *settings, MALLA_NAME: node3}
+    environment: {<<: *settings, MALLA_NAME: node3, MALLA_NODE_URL: "http://${MALLA_HOST:-localhost}:8003"}
     ports: ["8003:8000"]
     volumes: ["node3:/data"]
 

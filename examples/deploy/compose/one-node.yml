@@ -8,8 +8,9 @@ services:
     environment:
       MALLA_NAME: malla
       MALLA_SIGNUP: invite
-      # The node cannot know the host's name and port. The setup link and public links start with this.
+      # The node cannot know the host's name and port. Links start with the first, and malla nodes lists the second.
       MALLA_PUBLIC_URL: ${PUBLIC_URL:-}
+      MALLA_NODE_URL: ${PUBLIC_URL:-http${DOMAIN:+s}://${DOMAIN:-localhost:${HTTP_PORT:-80}}}
       MALLA_TLS_DOMAIN: ${DOMAIN:-}    # without a domain, it serves plain HTTP
     # The node serves HTTP and HTTPS on the same port.
     ports: ["${HTTP_PORT:-80}:8000", "${HTTPS_PORT:-443}:8000"]

@@ -11,6 +11,8 @@ x-node: &node
     MALLA_TRUSTED_PROXIES: 172.30.79.0/24
     MALLA_SIGNUP: invite
     MALLA_PUBLIC_URL: ${PUBLIC_URL:-${DOMAIN:+https://${DOMAIN:-}}}
+    # Clients reach every node through Caddy, which does the failover.
+    MALLA_NODE_URL: ${PUBLIC_URL:-http${DOMAIN:+s}://${DOMAIN:-localhost:${HTTP_PORT:-80}}}
   healthcheck:
     # A node is healthy once it accepts changes. Only then may the next one be replaced.
     test: [CMD, malla, health, --ready]
