@@ -22,7 +22,7 @@ import (
 //
 //go:embed api/accounts.go api/consistency.go api/findings.go api/findings_text.go api/jobs.go api/library.go api/links.go
 //go:embed api/matches.go api/media.go api/mesh.go api/node_pause.go api/problem.go api/settings.go api/sources.go api/waiting.go
-//go:embed api/wire.go api/zones.go api/early.go api/batches.go api/checks.go api/space.go api/idle.go api/cards.go
+//go:embed api/wire.go api/zones.go api/early.go api/batches.go api/checks.go api/space.go api/idle.go api/cards.go api/raft.go
 //go:embed api/join_codes.go api/preferences.go api/presets.go api/rules.go api/webhooks.go api/shrink.go api/temp_files.go api/plan.go
 //go:embed sharing/grants.go settings/settings.go uploads/form.go playback/archive.go
 var typeSources embed.FS

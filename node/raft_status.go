@@ -31,7 +31,8 @@ var (
 		"Entries of the Raft log that a follower lacks. Only the leader reports it, for the nodes that have answered it in its term.", []string{"follower"}, nil)
 	raftElections = prometheus.NewDesc("malla_raft_elections_total",
 		"Elections that were won, by cause: created, started, silent, stopped, demoted or majority. The same on every node.", []string{"cause"}, nil)
-	raftElected = prometheus.NewDesc("malla_raft_elected_timestamp_seconds", "Time of the last election; 0 if none is recorded. The same on every node.", nil, nil)
+	raftElected = prometheus.NewDesc("malla_raft_elected_timestamp_seconds",
+		"Time of the last election; 0 if none is recorded. The same on every node.", nil, nil)
 )
 
 // A raftCollector collects the metrics of a node's Raft log. It asks no other node.

@@ -42,7 +42,8 @@ type Election struct {
 	Previous string    `json:"previous,omitempty"` // name of the leader before, if the winner knew one
 	At       time.Time `json:"at"`
 	Gap      float64   `json:"gap_seconds,omitzero"` // since the winner last heard the previous leader
-	// created: the mesh is new; started: the winner started and heard no leader; majority: it had lost its majority; silent, stopped, demoted: the previous leader sent no more heartbeats, was shut down, or gave up its vote
+	// created: the mesh is new; started: the winner started and heard no leader; majority: it had lost its majority;
+	// silent, stopped, demoted: the previous leader sent no more heartbeats, was shut down, or gave up its vote
 	Cause string `json:"cause"`
 }
 

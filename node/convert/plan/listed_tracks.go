@@ -139,7 +139,8 @@ func checkListedTracks(p Plan) error {
 		case slices.Contains(seen, s.Index):
 			return &spec.OptionError{Field: "options.subtitle", Reason: fmt.Sprintf("track %s is listed twice; omit one", listed.Source)}
 		case p.Format.Caps.EncoderOf(s.Codec) == "":
-			return &spec.OptionError{Field: "options.subtitle", Reason: fmt.Sprintf("%s cannot hold track %s (%s); choose mkv, or omit it and use burn_subtitles",
+			return &spec.OptionError{Field: "options.subtitle", Reason: fmt.Sprintf(
+				"%s cannot hold track %s (%s); choose mkv, or omit it and use burn_subtitles",
 				strings.ToUpper(p.Format.Name), listed.Source, knownCodec(s.Codec))}
 		default:
 			seen = append(seen, s.Index)
