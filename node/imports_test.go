@@ -95,7 +95,7 @@ var mayImport = map[string][]string{
 	"httpapi/backup":   {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":  {"cluster/state"},                                                         // only for names without case and accents
 	"httpapi/cli": {"httpapi/api", "httpapi/auth", "httpapi/cli/*", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/originals",
-		"node/library", // for names that all systems take
+		"node/library",                       // for names that all systems take
 		"cluster/state", "cluster/joincode"}, // auth only for CheckPassword, blobs for Ref, state for NormalizePath
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
