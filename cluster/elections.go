@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -58,7 +59,7 @@ func (l *lastLeader) get() leaderSign {
 	return l.sign
 }
 
-// recordElection runs on the leader, and writes its election to the log as soon as the format level allows.
+// recordElection runs on the leader, and writes its election to the log as soon as all nodes can read that.
 func (c *leaderClient) recordElection(ctx context.Context) {
 	_, term := c.lead.ownTermNumber()
 	last := c.raft.filter.lastLeader.get()
@@ -69,7 +70,7 @@ func (c *leaderClient) recordElection(ctx context.Context) {
 	if last.id != "" {
 		won.Previous, won.Gap = c.nameOf(last.id), time.Since(last.at).Round(time.Millisecond)
 	}
-	for view := c.cfg.State.View(); view.Level() < state.PreserveLevel; view = c.cfg.State.View() {
+	for view := c.cfg.State.View(); !c.allKnowElections(view); view = c.cfg.State.View() {
 		select {
 		case <-view.Changed():
 		case <-ctx.Done():
@@ -82,6 +83,13 @@ func (c *leaderClient) recordElection(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// allKnowElections reports whether every node can apply [state.RecordElection], also after a rollback. The format level does not
+// prove that, because some builds of its level lack the command. They would stop at an entry that no user has asked for.
+func (s *localNode) allKnowElections(view *state.View) bool {
+	differs := func(n state.Node) bool { return n.Version != s.cfg.Version }
+	return view.Level() >= state.PreserveLevel && !view.LevelHeld() && !s.cfg.Hold && !slices.ContainsFunc(view.Nodes(), differs)
 }
 
 // electionCause returns why this node was elected after that leader.

@@ -112,3 +112,30 @@ func TestElectionAfterTheLeaderGaveUpItsVote(t *testing.T) {
 		}
 	})
 }
+
+func TestElectionsWaitUntilAllNodesRunOneVersion(t *testing.T) {
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		all := m.up(3)
+		first, _ := m.elected(all...)
+		upgrade := func(n *node) {
+			n.stop()
+			n.change = func(c *Config) { c.Version = "newer" }
+			m.start(n)
+			m.agree(all...)
+		}
+		for _, n := range except(all, first) {
+			upgrade(n)
+		}
+		first.kill()
+		second := m.leader(except(all, first)...)
+		second.writes("ana")
+		if got := second.state.View().Elections().Recent; len(got) != 1 {
+			t.Fatalf("got %+v while a node has the old version, want only the first election", got)
+		}
+		upgrade(first)
+		if _, won := m.elected(all...); won.Cause != state.LeaderSilent {
+			t.Errorf("got %+v after the upgrade", won)
+		}
+	})
+}
