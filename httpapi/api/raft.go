@@ -25,7 +25,6 @@ type RaftNode struct {
 	Name  string `json:"name"`
 	Role  string `json:"role"`  // leader, voter, nonvoter
 	State string `json:"state"` // alive, suspect, dead, left
-	URL   string `json:"url"`   // URL of its API: scheme://host:port
 	LogPosition
 }
 

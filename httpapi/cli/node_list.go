@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -40,6 +41,7 @@ type nodeList struct {
 	nodes    []listedNode
 	strength api.Strength
 	raft     *api.RaftStatus // nil if the node is too old to report it
+	partial  bool            // the nodes have only names, roles and states
 }
 
 // listNodes fetches the nodes. If no node can check the login for lack of a majority, it returns what anybody may see.
@@ -48,23 +50,36 @@ func (s *session) listNodes(ctx context.Context) (nodeList, error) {
 	if err != nil && !api.Transient(err) {
 		return nodeList{}, err
 	}
-	list, logs := nodeList{nodes: []listedNode{}, strength: strength, raft: raftOf(ctx, s.Client)}, map[string]api.LogPosition{}
-	if list.raft == nil && err != nil {
+	list := nodeList{nodes: []listedNode{}, strength: strength, raft: raftOf(ctx, s.Client), partial: err != nil}
+	if list.partial && list.raft == nil {
 		return nodeList{}, err
 	}
+	if list.partial {
+		nodes, list.strength = publicNodes(*list.raft, s.Answered()), list.raft.Strength
+	}
+	inRaft := map[string]api.RaftNode{}
 	if list.raft != nil {
 		for _, n := range list.raft.Nodes {
-			logs[n.Name] = n.LogPosition
-			if err != nil {
-				nodes = append(nodes, api.NodeStatus{Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Self: n.Name == list.raft.Node})
-				list.strength = list.raft.Strength
-			}
+			inRaft[n.Name] = n
 		}
 	}
 	for _, n := range nodes {
-		list.nodes = append(list.nodes, listedNode{n, logs[n.Name]})
+		n.Role = cmp.Or(inRaft[n.Name].Role, n.Role) // an election may lie between the two answers
+		list.nodes = append(list.nodes, listedNode{n, inRaft[n.Name].LogPosition})
 	}
 	return list, nil
+}
+
+// publicNodes returns the nodes of a status that came from the given address.
+func publicNodes(raft api.RaftStatus, address string) (nodes []api.NodeStatus) {
+	for _, n := range raft.Nodes {
+		node := api.NodeStatus{Name: n.Name, Role: n.Role, State: n.State}
+		if n.Name == raft.Node {
+			node.Self, node.URL = true, address
+		}
+		nodes = append(nodes, node)
+	}
+	return nodes
 }
 
 // raftOf returns nil if the node does not report the state of its log.
@@ -81,6 +96,9 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 	list, err := s.listNodes(env.ctx)
 	if err != nil {
 		return err
+	}
+	if list.partial {
+		fmt.Fprintf(env.Stderr, "%s cannot check logins now, so this lists only the names, roles and states of storing nodes.\n", sanitize(list.raft.Node))
 	}
 	if c.JSON {
 		return env.printJSON(list.nodes)

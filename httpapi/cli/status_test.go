@@ -109,7 +109,7 @@ func lastNodeExplains(t *testing.T, s *shell, last *nodetest.Node) {
 	if strings.Contains(shown, "read-only") || strings.Contains(shown, "another node") {
 		t.Errorf("malla status says: %s", shown)
 	}
-	s.commandShows("nodes", "ADDRESS LOG LAG node1 voter dead", "node3 voter alive "+last.URL(), "only 1 of 3", "no more heartbeats from node1")
+	s.commandShows("nodes", "ADDRESS LOG LAG node1 voter dead - - -", "node3 voter alive "+last.URL(), "only 1 of 3", "no more heartbeats from node1")
 	if _, _, code := s.run("", "ls"); code != exit.Unavailable {
 		t.Errorf("malla ls exits with %d, want %d", code, exit.Unavailable)
 	}

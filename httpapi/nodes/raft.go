@@ -11,7 +11,7 @@ import (
 // A RaftFunc returns the term, the commit index, and the positions of the nodes in the log by their ids.
 type RaftFunc func(context.Context) (term, commit uint64, logs map[string]api.LogPosition)
 
-// raftStatus serves the state of the replicated log to anybody, so it has only names, addresses and states of the nodes.
+// raftStatus serves the state of the replicated log to anybody, so it has only the names, roles and states of the nodes.
 func (c call) raftStatus() error {
 	c.Look()
 	status := api.RaftStatus{Node: c.Mesh.Self().Name, Nodes: []api.RaftNode{}, Elections: []api.Election{}}
@@ -24,7 +24,7 @@ func (c call) raftStatus() error {
 			status.Leader = n.Name
 		}
 		if n.URL != "" && n.Role != "" { // the others only convert, and have no log
-			status.Nodes = append(status.Nodes, api.RaftNode{Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, LogPosition: logs[n.ID]})
+			status.Nodes = append(status.Nodes, api.RaftNode{Name: n.Name, Role: n.Role, State: n.State, LogPosition: logs[n.ID]})
 		}
 	}
 	slices.SortFunc(status.Nodes, func(a, b api.RaftNode) int { return cmp.Compare(a.Name, b.Name) })
