@@ -18,7 +18,8 @@ type Finding struct {
 	Files string `json:"files,omitempty"`
 	Edge  bool   `json:"edge,omitempty"` // one more failure would make the mesh read-only
 	// the node that answers has no majority, and refuses to read too. Until then, left_seconds says how long it still reads
-	CutOff bool `json:"cut_off,omitempty"`
+	CutOff  bool `json:"cut_off,omitempty"`
+	Offline bool `json:"offline_mode,omitempty"` // it has no majority, but lets uploads and some changes wait
 	// for offline nodes that cannot be removed because the mesh is read-only. start: they may soon be back; shrink: it has two nodes; recover: it has more
 	Cure     string   `json:"cure,omitempty"`
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for

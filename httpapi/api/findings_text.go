@@ -48,7 +48,7 @@ func (f Finding) String() string {
 		return fmt.Sprintf("%s cannot reach %s, although %s running: open %s --peer and --gossip ports in the firewall (by default 7947 and 7946), or check the VPN",
 			strings.Join(f.From, ", "), who, plural("it is", "they are"), its)
 	case FoundCutOff:
-		return who + " does not list or play files until it has a leader again, because it would not learn if somebody lost access (see the setting cut-off)"
+		return who + " does not list or play files until it has a leader again, because it would not learn if somebody lost access"
 	case FoundStopped:
 		return f.stoppedText()
 	case FoundGone, FoundOff, FoundSilent:
@@ -136,8 +136,11 @@ func (f Finding) stoppedText() string {
 	switch {
 	case f.CutOff:
 		effect = "nothing can be saved"
-	case f.Left > 0:
-		effect += ", and this node stops playing files in " + span(f.Left)
+	case f.Offline:
+		effect = "offline mode keeps uploads, ratings and playlists on this node until they can sync"
+	}
+	if f.Left > 0 {
+		effect += ", and this node stops playing files in " + span(f.Left) + " (the setting cut-off)"
 	}
 	if len(f.Nodes) == 0 {
 		return fmt.Sprintf("only %d of %d voting nodes can be reached, so %s", f.Count, f.Of, effect)

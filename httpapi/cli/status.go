@@ -92,7 +92,7 @@ func (c StatusCmd) Run(env *Env) error {
 // nodesText says how many nodes can convert. None can without a majority, because tasks are assigned through the log.
 func nodesText(stats api.WorkerStats) string {
 	if stats.Strength.Survives < 0 {
-		return fmt.Sprintf("%d of %d online; conversions wait for a majority", stats.Summary.Active, stats.Summary.Total)
+		return "none can convert without a majority"
 	}
 	converting := 0
 	for _, w := range stats.Workers {

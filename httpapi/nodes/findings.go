@@ -131,7 +131,10 @@ func (s healthInput) checkQuorum() []api.Finding {
 	if s.hasNoNetwork() {
 		missing = nil // they may well be running
 	}
-	return []api.Finding{{Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters, CutOff: s.cutOff, Left: int64(s.readsFor.Seconds())}}
+	return []api.Finding{{
+		Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters,
+		CutOff: s.cutOff, Offline: s.offline && !s.cutOff, Left: int64(s.readsFor.Seconds()),
+	}}
 }
 
 // A CutOffFunc reports whether this node refuses to read for lack of a leader. Until it does, left is the time that remains, if there is a limit.
