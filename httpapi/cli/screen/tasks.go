@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -161,6 +162,23 @@ func SharesOf(job api.Job) map[string]int {
 		}
 	}
 	return shares
+}
+
+// ShareLines returns the line of a summary with the sums of [SharesOf], if there are any.
+func ShareLines(shares map[string]int) []string {
+	if len(shares) == 0 {
+		return nil
+	}
+	return []string{"Segments per node: " + ListCounts(shares) + "."}
+}
+
+// ListCounts returns a text such as "a (2), b (1)".
+func ListCounts(counts map[string]int) string {
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		words = append(words, fmt.Sprintf("%s (%d)", name, counts[name]))
+	}
+	return strings.Join(words, ", ")
 }
 
 // Forecast returns the frames per second and the expected size of a running job, as far as they are known.

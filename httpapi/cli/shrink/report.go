@@ -79,7 +79,8 @@ func newReporter(out console.Output) *reporter {
 
 // begin begins a pass.
 func (r *reporter) begin() {
-	r.total, r.began, r.isNews, r.hasUntold = Summary{Reasons: map[code]int{}, Codecs: map[string]int64{}}, time.Now(), false, false
+	r.total = Summary{Reasons: map[code]int{}, Codecs: map[string]int64{}, Nodes: map[string]int{}}
+	r.began, r.isNews, r.hasUntold = time.Now(), false, false
 }
 
 // repeat makes the next passes print only what is new.
@@ -248,6 +249,9 @@ func (r *reporter) shrunk(f *film, k originals.Kept, original string, job api.Jo
 	defer r.mu.Unlock()
 	r.total.Shrunk++
 	r.total.add(f.size, k.Result.Size)
+	for node, done := range screen.SharesOf(job) {
+		r.total.Nodes[node] += done
+	}
 	result := Result{
 		Path: f.path, NewPath: f.newPath, Status: "shrunk", Size: f.size, NewSize: k.Result.Size,
 		Codec: f.Codec, RemovedTracks: f.Removes, Score: job.Score, Encoder: job.Encoder, Original: original,

@@ -46,6 +46,7 @@ type Summary struct {
 	FreeSpace int64   `json:"free_bytes,omitzero"`
 	Seconds   float64 `json:"seconds"`
 
+	Nodes     map[string]int `json:"nodes,omitempty"`      // segments and whole films that each node encoded, of those that are shrunk
 	IdleNodes []api.IdleNode `json:"idle_nodes,omitempty"` // those that did nothing
 
 	cpu float64 // seconds that a dry run expects
@@ -67,7 +68,7 @@ func (s *Summary) keep(k originals.Kept) {
 func (r *reporter) summary(keep time.Duration) error {
 	t := &r.total
 	t.Seconds = api.Round2(time.Since(r.began).Seconds())
-	r.display.Update(func(b *screen.Board) { t.IdleNodes = b.TakeUnused() })
+	r.display.Update(func(b *screen.Board) { t.Nodes, t.IdleNodes = b.WithoutRemoved(t.Nodes), b.TakeUnused() })
 	if r.repeats && !r.isNews {
 		return nil
 	}
@@ -111,6 +112,9 @@ func (r *reporter) workLines() (lines []string) {
 	}
 	if t.Shrunk > 0 {
 		lines = append(lines, fmt.Sprintf("Shrank %s in %s: %s.", screen.Count(t.Shrunk, "film"), console.Duration(max(1, t.Seconds)), sizes("")))
+	}
+	if len(t.Nodes) > 1 {
+		lines = append(lines, screen.ShareLines(t.Nodes)...)
 	}
 	lines = append(lines, screen.UnusedLines(t.IdleNodes)...)
 	if t.Restored > 0 {

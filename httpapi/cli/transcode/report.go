@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -274,9 +271,7 @@ func (s Summary) lines(saved float64) (lines []string) {
 		lines = append(lines, fmt.Sprintf("Expected for %s: %s to about %s, in up to %s.",
 			console.Files(s.Estimated), console.Size(s.InputSize), console.Size(s.ExpectedSize), console.Duration(max(1, s.ExpectedSeconds))))
 	}
-	if len(s.Nodes) > 0 {
-		lines = append(lines, "Segments per node: "+listCounts(s.Nodes)+".")
-	}
+	lines = append(lines, screen.ShareLines(s.Nodes)...)
 	lines = append(lines, screen.UnusedLines(s.IdleNodes)...)
 	if saved >= 1 {
 		lines = append(lines, outcome.SavedText(saved))
@@ -285,18 +280,9 @@ func (s Summary) lines(saved float64) (lines []string) {
 		lines = append(lines, "Already finished: "+console.Files(s.Skipped)+".")
 	}
 	if len(s.LeftOut) > 0 {
-		lines = append(lines, "Left out: "+listCounts(s.LeftOut)+".")
+		lines = append(lines, "Left out: "+screen.ListCounts(s.LeftOut)+".")
 	}
 	return append(lines, s.IncompleteList.Lines()...)
-}
-
-// listCounts returns a text such as "a (2), b (1)".
-func listCounts(counts map[string]int) string {
-	var words []string
-	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		words = append(words, fmt.Sprintf("%s (%d)", name, counts[name]))
-	}
-	return strings.Join(words, ", ")
 }
 
 // estimated reports the estimate for a file of malla transcode.
