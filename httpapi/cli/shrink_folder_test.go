@@ -116,6 +116,9 @@ func TestShrinkReplacesALibraryAndUndoesThat(t *testing.T) {
 		if week := time.Until(total.KeptUntil); total.Kept != 2 || total.Saved <= 0 || week < 6*24*time.Hour || week > originals.DefaultKeep {
 			t.Errorf("got the totals %+v", total)
 		}
+		if len(total.Nodes) == 0 {
+			t.Errorf("got the totals %+v, want the nodes that have encoded", total)
+		}
 
 		delete(want, "Old.avi")
 		want[odd], want["Old.mkv"] = "already_shrunk", "already_shrunk"
