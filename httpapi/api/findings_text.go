@@ -137,7 +137,7 @@ func (f Finding) stoppedText() string {
 	case f.CutOff:
 		effect = "nothing can be saved"
 	case f.Offline:
-		effect = "offline mode keeps uploads, ratings and playlists on this node until they can sync"
+		effect = "uploads, ratings and playlists wait on this node to sync (offline mode)"
 	}
 	if f.Left > 0 {
 		effect += ", and this node stops playing files in " + span(f.Left) + " (the setting cut-off)"

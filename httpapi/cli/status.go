@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"malla/httpapi/api"
 	"malla/httpapi/cli/exit"
@@ -52,10 +53,6 @@ func (c StatusCmd) Run(env *Env) error {
 	if st.Ready && st.Queue != nil {
 		defer s.remindOfHeld(env)
 	}
-	ready := "yes"
-	if !st.Ready {
-		ready = "no: " + st.Reason
-	}
 	sum, user := st.Workers.Summary, st.User
 	if st.unchecked != "" {
 		user = st.unchecked + " (cannot be checked now)"
@@ -63,7 +60,7 @@ func (c StatusCmd) Run(env *Env) error {
 	rows := [][]string{
 		{"Server", st.Server},
 		{"Node", st.Node + ", version " + st.Version},
-		{"Accepts changes", ready},
+		{"Accepts changes", st.readyText()},
 		{"Nodes", nodesText(st.Workers)},
 		{"Mesh", st.Workers.Strength.Text},
 	}
@@ -87,6 +84,17 @@ func (c StatusCmd) Run(env *Env) error {
 		}
 	}
 	return table(env.Stdout, append(rows, findings(st.Workers)...))
+}
+
+// readyText says whether the node accepts changes.
+func (st status) readyText() string {
+	switch {
+	case st.Ready:
+		return "yes"
+	case slices.ContainsFunc(st.Workers.Findings, func(f api.Finding) bool { return f.Offline }):
+		return "only those that can wait to sync: " + st.Reason
+	}
+	return "no: " + st.Reason
 }
 
 // nodesText says how many nodes can convert. None can without a majority, because tasks are assigned through the log.

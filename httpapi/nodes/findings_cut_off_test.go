@@ -18,7 +18,7 @@ func TestFindingsSayWhatTheLastNodeStillDoes(t *testing.T) {
 	}{
 		{healthInput{}, "so the mesh is read-only: start b, c again", "play"},
 		{healthInput{readsFor: time.Minute}, "read-only, and this node stops playing files in 1m0s", "does not list"},
-		{healthInput{offline: true, readsFor: time.Hour}, "offline mode keeps uploads", "read-only"},
+		{healthInput{offline: true, readsFor: time.Hour}, "wait on this node to sync", "read-only"},
 		{healthInput{cutOff: true}, "a does not list or play files", "read-only"},
 		{healthInput{offline: true, cutOff: true}, "nothing can be saved", "offline mode"},
 	} {
