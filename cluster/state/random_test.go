@@ -125,6 +125,9 @@ func (c chance) fill(x reflect.Value, name string) {
 				c.fill(x.Field(i), t.Field(i).Name)
 			}
 		}
+		if job, is := x.Addr().Interface().(*Job); is && job.Input.Content == nil { // no stored job lacks it
+			job.Input.Content = new(c.content())
+		}
 	case reflect.Func: // it stays nil
 	case reflect.Interface:
 		x.Set(reflect.ValueOf(c.any()))
