@@ -115,7 +115,9 @@ func TestMessagesExist(t *testing.T) {
 // TestLinks follows every link inside the repository.
 func TestLinks(t *testing.T) {
 	all := texts(t, ".md")
+	htmlExamples := regexp.MustCompile("(?ms)^```html\n.*?^```$") // their addresses are on the reader's site
 	for page, text := range all {
+		text = htmlExamples.ReplaceAllString(text, "")
 		for _, link := range regexp.MustCompile(`(?:\]\(|src=")([^)"\s]+)[)"]`).FindAllStringSubmatch(text, -1) {
 			if strings.Contains(link[1], "://") {
 				continue
