@@ -148,7 +148,8 @@ func (s *session) status(ctx context.Context) (status, error) {
 	} else {
 		st.Ready = true
 	}
-	if st.Workers, err = node.WorkerStats(ctx); err != nil {
+	st.Workers, err = node.WorkerStats(ctx)
+	if err != nil {
 		return st, err
 	}
 	st.Raft = raftOf(ctx, node)
