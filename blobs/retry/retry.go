@@ -14,9 +14,12 @@ type Backoff struct{ First, Max time.Duration }
 
 // After returns the delay after a number of consecutive failures, which must be at least 1. It is never above Max.
 func (b Backoff) After(failures int) time.Duration {
+	if b.First <= 0 { // the library would choose a default
+		return 0
+	}
 	delays := backoff.ExponentialBackOff{InitialInterval: b.First, Multiplier: 2, MaxInterval: b.Max}
 	delay := delays.NextBackOff()
-	for n := 1; n < failures && 0 < delay && delay < b.Max; n++ {
+	for n := 1; n < failures && delay < b.Max; n++ {
 		delay = delays.NextBackOff()
 	}
 	return min(delay, b.Max)
