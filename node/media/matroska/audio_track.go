@@ -38,7 +38,7 @@ func ReadAudioTrack(f io.ReaderAt, size int64) (AudioTrack, error) {
 			return
 		}
 		body := t.file.Read(p.at, int(p.to-p.at))
-		t.Head = append(t.Head, element{p.id, body}.encode()...)
+		t.Head = element{p.id, body}.appendTo(t.Head)
 		if entry := childOf(body, idTrackEntry); entry != nil {
 			t.Config, t.delay = childOf(entry, idCodecPrivate), int64(binio.Uint(childOf(entry, idCodecDelay)))
 		}

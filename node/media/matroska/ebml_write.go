@@ -49,18 +49,23 @@ func parent(id uint64, children ...element) element {
 	e := element{id: id}
 	for _, c := range children {
 		if c.id != idCRC {
-			e.body = append(e.body, c.encode()...)
+			e.body = c.appendTo(e.body)
 		}
 	}
 	return e
 }
 
-func (e element) encode() []byte {
+func (e element) encode() []byte { return e.appendTo(nil) }
+
+// appendTo appends the encoded element to b.
+func (e element) appendTo(b []byte) []byte {
 	size, n := uint64(len(e.body)), 1
 	for size >= 1<<(7*n)-1 {
 		n++
 	}
-	return slices.Concat(bytes.TrimLeft(binio.Pack(e.id), "\x00"), binio.Pack(size | 1<<(7*n))[8-n:], e.body)
+	b = append(b, bytes.TrimLeft(binio.Pack(e.id), "\x00")...)
+	b = append(b, binio.Pack(size | 1<<(7*n))[8-n:]...)
+	return append(b, e.body...)
 }
 
 const minVoid = 9

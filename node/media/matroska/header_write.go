@@ -116,7 +116,7 @@ func (x head) write(f binio.EditableFile) error {
 		for _, id := range ids {
 			if len(x.parts[id]) > 0 {
 				addSeek(id, at+int64(len(data)))
-				data = append(data, element{id, x.parts[id]}.encode()...)
+				data = element{id, x.parts[id]}.appendTo(data)
 			}
 		}
 		return data

@@ -142,7 +142,7 @@ func (w *videoRewrite) cluster(old []byte, from, to uint64) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		body, rest = append(body, e.encode()...), rest[head+size:]
+		body, rest = e.appendTo(body), rest[head+size:]
 	}
 	if id, size, head := parseHeader(body); id == idCRC && head+size == checksumBytes {
 		binary.LittleEndian.PutUint32(body[head:], crc32.ChecksumIEEE(body[checksumBytes:]))

@@ -91,7 +91,7 @@ func appendTag(body []byte, tag element, keeps func(simpleTag) bool) []byte {
 	if !slices.ContainsFunc(kept, func(e element) bool { return e.id == idSimpleTag }) {
 		return body
 	}
-	return append(body, parent(idTag, kept...).encode()...)
+	return parent(idTag, kept...).appendTo(body)
 }
 
 func anyTag(simpleTag) bool { return true }
