@@ -10,6 +10,7 @@ import (
 
 	"malla/httpapi/cli/exit"
 	"malla/httpapi/cli/outcome"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 )
 
@@ -18,7 +19,7 @@ const (
 	tinyVideo = "-f lavfi -i testsrc2=s=160x120:r=25:d=0.2 "
 	tinyAudio = "-f lavfi -i sine=d=0.2:r=48000 "
 	tenBits   = " -preset ultrafast -pix_fmt yuv420p10le "
-	hdrColors = tenBits + "-color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc "
+	hdrColors = tenBits + ffmpegtest.HDRTags
 )
 
 var adviceLine = regexp.MustCompile(`(?m)^  To keep .*, use (.*)$`)

@@ -46,7 +46,7 @@ func (r *rig) imported(t *testing.T, path string) state.Media {
 // numbersIn returns the numbers of the frames in both halves of a clip of [numbered].
 func numbersIn(t *testing.T, clip api.Picture) (upper, lower []int) {
 	t.Helper()
-	decode := ffmpegtest.Command(t, "-i", "pipe:0", "-vsync", "passthrough", "-pix_fmt", "gray", "-f", "rawvideo", "pipe:1")
+	decode := ffmpegtest.Command(t, "-i", "pipe:0", ffmpeg.FPSModeFlag, "passthrough", "-pix_fmt", "gray", "-f", "rawvideo", "pipe:1")
 	decode.Stdin = bytes.NewReader(clip.Data) // only a file with its index first can be read from a pipe
 	frames, err := decode.Output()
 	if size := clip.Width * clip.Height; err != nil || len(frames) == 0 || len(frames)%(2*size) != 0 {
@@ -78,12 +78,12 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 		{"trim and fewer frames", "b.mp4", "", "mkv", `{"from": 1.53, "fps": 10}`, 88},
 		{"more frames", "c.mkv", "", "mp4", `{"fps": 60}`, 50},
 		{"copy", "d.mkv", "", "mp4", `{}`, 50},
-		{"late video", "e.mkv", "-vf setpts=PTS+0.4/TB -vsync passthrough", "mkv", `{"fps": 15}`, 40},
-		{"late video into MP4", "f.mkv", "-vf setpts=PTS+0.4/TB -vsync passthrough", "mp4", `{"fps": 15}`, 40},
-		{"variable rate", "g.mkv", "-vf select=lt(mod(n\\,10)\\,7) -vsync vfr", "mkv", `{"crf": 30}`, 46},
-		{"interlaced stream", "h.ts", "-c:v mpeg2video -bf 2 -flags +ildct+ilme -top 1", "mp4", `{"from": 2}`, 100},
-		{"fields become frames", "i.mkv", "-flags +ildct+ilme -top 1", "mkv", `{"scan_type": "tff", "fps": 50}`, 50},
-		{"HDR stays", "j.mp4", "-pix_fmt yuv420p10le -color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc", "mkv",
+		{"late video", "e.mkv", "-vf setpts=PTS+0.4/TB " + ffmpeg.FPSModeFlag + " passthrough", "mkv", `{"fps": 15}`, 40},
+		{"late video into MP4", "f.mkv", "-vf setpts=PTS+0.4/TB " + ffmpeg.FPSModeFlag + " passthrough", "mp4", `{"fps": 15}`, 40},
+		{"variable rate", "g.mkv", "-vf select=not(between(mod(n\\,20)\\,7\\,11)) " + ffmpeg.FPSModeFlag + " vfr", "mkv", `{"crf": 30}`, 46},
+		{"interlaced stream", "h.ts", "-c:v mpeg2video -bf 2 -flags +ildct+ilme -vf setfield=tff", "mp4", `{"from": 2}`, 100},
+		{"fields become frames", "i.mkv", "-flags +ildct+ilme -vf setfield=tff", "mkv", `{"scan_type": "tff", "fps": 50}`, 50},
+		{"HDR stays", "j.mp4", "-pix_fmt yuv420p10le " + ffmpegtest.HDRTags, "mkv",
 			`{"video_codec": "hevc", "hdr": "keep", "preset": "ultrafast"}`, 50},
 		{"AVI", "k.avi", "-c:v mpeg4 -c:a mp3", "avi", `{"from": 1}`, 75},
 		{"size", "l.mp4", "", "mp4", `{"size_mb": 0.3, "from": 1}`, 75},
@@ -91,7 +91,7 @@ func TestCompareShowsTheFrameThatTheResultWasMadeFrom(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			suite.LongExcept(t, "trim and crop")
 			begins := 2.02
-			if row.name == "variable rate" { // frame 46 stays until frame 50, and the delay of AAC moves both by 21 ms
+			if row.name == "variable rate" { // frame 46 stays until frame 52, and the delay of AAC may move both by 21 ms
 				begins = 46.0/25 + 0.021
 			}
 			inputs := []string{"-f", "lavfi", "-i", numbered, "-f", "lavfi", "-i", "sine=d=10:r=48000", "-g", "40", "-c:a", "aac"}

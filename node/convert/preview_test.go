@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,7 +74,7 @@ func TestPreviewShowsTheSameFrameBeforeAndAfter(t *testing.T) {
 	}
 	openGOP := film("open.mkv", "-c:v", "libx264", "-x264-params", "open-gop=1")
 	stream := film("tv.ts", "-c:v", "mpeg2video", "-bf", "2", "-aspect", "16:9")
-	hdr := film("hdr.mp4", "-c:v", "libx264", "-pix_fmt", "yuv420p10le", "-color_trc", "smpte2084", "-color_primaries", "bt2020", "-colorspace", "bt2020nc")
+	hdr := film("hdr.mp4", strings.Fields("-c:v libx264 -pix_fmt yuv420p10le "+ffmpegtest.HDRTags)...)
 	large := film("large.mkv", "-t", "3", "-vf", "scale=1920:576:flags=neighbor,setsar=1", "-preset", "ultrafast")
 	type size [2]int
 	for _, row := range []struct {

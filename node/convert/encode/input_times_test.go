@@ -1,8 +1,6 @@
 package encode
 
 import (
-	"bytes"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -35,21 +33,21 @@ func TestFollowedCopyEqualsOneThatReadsTheTimesFirst(t *testing.T) {
 			in := ffmpegtest.Make(t, "in.mkv", "-f", "lavfi", "-i", "color=s=32x32:r=2:d=70", "-f", "lavfi", "-i", "sine=r=8000:d=69",
 				"-i", mediatest.Write(t, "in.srt", []byte(row.subtitles)), "-af", row.audio, "-c:v", "libx264", "-c:a", "aac", "-c:s", "srt")
 			task := Task{Params: ffmpeg.Params{Input: in, Info: ffmpegtest.Probe(t, r, in), Threads: 1}, Request: spectest.To("mp4", spec.Options{})}
-			convert := func(e *Encoder) (output []byte, notes []string, phases []ffmpeg.Phase) {
+			convert := func(e *Encoder) (output, notes []string, phases []ffmpeg.Phase) {
 				task.Output = filepath.Join(t.TempDir(), "out")
 				ctx := ffmpeg.WithPhases(t.Context(), func(p ffmpeg.Phase, _ int64) { phases = append(phases, p) })
 				report, err := e.Convert(ctx, task, nil)
 				if err != nil {
 					t.Fatalf("%v%s", err, ffmpegtest.Details(err))
 				}
-				output, _ = os.ReadFile(task.Output)
-				return output, note.Texts(report.Notes), phases
+				// Where a subtitle lies between the other packets depends on the threads of newer versions of FFmpeg.
+				return listing(t, task.Output, ",data_hash"), note.Texts(report.Notes), phases
 			}
 
 			want, wantNotes, phasesFirst := convert(New(r))
 			got, notes, phases := convert(&Encoder{runner: r})
-			if !bytes.Equal(got, want) || !slices.Equal(notes, wantNotes) {
-				t.Errorf("got %d bytes and %q, want %d and %q", len(got), notes, len(want), wantNotes)
+			if !slices.Equal(got, want) || !slices.Equal(notes, wantNotes) {
+				t.Errorf("got %q and %q, want %q and %q", got, notes, want, wantNotes)
 			}
 			if phasesFirst[0] != ffmpeg.Reading || slices.Contains(phases, ffmpeg.Reading) != row.restarts || !slices.Contains(phases, ffmpeg.Checking) {
 				t.Errorf("got the phases %v, and %v without following, want a pass of its own only after a restart", phases, phasesFirst)

@@ -16,7 +16,7 @@ func TestPreserveKeepsHDRDepthAndAudio(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
-	const hdr = "-vf setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=smpte2084 -colorspace bt2020nc -color_primaries bt2020 -color_trc smpte2084 "
+	const hdr = ffmpegtest.HDRTags
 	const untagged = "prores_metadata=color_primaries=unknown:color_trc=unknown:colorspace=unknown"
 	const untaggedH264 = "h264_metadata=colour_primaries=2:transfer_characteristics=2:matrix_coefficients=2"
 	p3 := strings.NewReplacer("=bt2020:", "=smpte432:", " bt2020 ", " smpte432 ").Replace(hdr)

@@ -252,7 +252,7 @@ func TestAudioTracksOfOneSourceKeepTheirOwnSettings(t *testing.T) {
 
 func TestVideoCopyKeepsEveryFrame(t *testing.T) {
 	suite.Slow(t)
-	const hdr = "-c:v libx265 -preset ultrafast -x265-params log-level=none -pix_fmt yuv420p10le -color_trc smpte2084 -color_primaries bt2020 -colorspace bt2020nc"
+	const hdr = "-c:v libx265 -preset ultrafast -x265-params log-level=none -pix_fmt yuv420p10le " + ffmpegtest.HDRTags
 	for _, row := range []struct{ name, in, encoder, format string }{
 		{"HDR", "in.mkv", hdr, "mp4"}, {"HDR to Matroska", "in.mp4", hdr, "mkv"}, {"broadcast", "in.ts", "-c:v libx264 -bf 2", "mkv"},
 		{"broadcast to MP4", "in.ts", "-c:v mpeg2video -bf 2", "mp4"},

@@ -25,14 +25,18 @@ type libraryFilm struct {
 	from, seconds          int
 }
 
-const hdrTags = " -color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc"
+// Versions of FFmpeg take the tags of HDR from a filter, or from options.
+const (
+	hdrFilter = "format=yuv420p10le,setparams=color_primaries=bt2020:color_trc=smpte2084:colorspace=bt2020nc"
+	hdrTags   = " -color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc"
+)
 
 var mixedLibrary = []libraryFilm{
 	{"Grain.mkv", "noise=c0s=5:c0f=t", "-c:v libx264 -preset veryfast -g 48 -crf 14 -c:a ac3 -ac 6", 0, 42},
 	{"Camera.mp4", "null", "-c:v libx264 -preset veryfast -g 24 -crf 12 -c:a aac", 20, 22},
 	{"Broadcast.ts", "null", "-c:v mpeg2video -g 12 -bf 2 -b:v 6M -c:a mp2", 0, 16},
 	{"Old.avi", "null", "-c:v mpeg4 -g 120 -q:v 2 -c:a ac3", 26, 14},
-	{"HDR.mkv", "format=yuv420p10le", "-c:v libx264 -preset veryfast -crf 8 -c:a eac3" + hdrTags, 4, 10},
+	{"HDR.mkv", hdrFilter, "-c:v libx264 -preset veryfast -crf 8 -c:a eac3" + hdrTags, 4, 10},
 	{"Lean.mkv", "null", "-c:v libx264 -preset veryfast -crf 25 -c:a aac", 0, 42},
 }
 

@@ -164,7 +164,7 @@ func (b *speedupBench) compareSize(ctx context.Context, film string) error {
 	var bytes, ssim [3]float64
 	for i, options := range []string{"", h264Options, h264Options + " -crf 24"} {
 		if options != "" {
-			if _, err := timedFFmpeg(ctx, film, options+" -vsync passthrough", b.output); err != nil { // it would repeat the first frame
+			if _, err := timedFFmpeg(ctx, film, options+" -fps_mode passthrough", b.output); err != nil { // it would repeat the first frame
 				return err
 			}
 		}

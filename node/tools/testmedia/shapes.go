@@ -39,6 +39,8 @@ const (
 	filmRate = 24000.0 / 1001
 	hevc10   = "-pix_fmt yuv420p10le -c:v libx265 -preset ultrafast -x265-params log-level=error:pools=none:frame-threads=1:scenecut=0:b-adapt=0:"
 	bt2020   = " -color_primaries bt2020 -colorspace bt2020nc -color_trc "
+	// bt2020Frames is bt2020 as a filter, which FFmpeg follows instead since 7.1.
+	bt2020Frames = ",format=yuv420p10le,setparams=color_primaries=bt2020:colorspace=bt2020nc:color_trc="
 )
 
 var discSounds = []sound{{6, "eng", "truehd -strict -2"}, {6, "eng", "ac3 -b:a 640k"}, {6, "spa", "ac3 -b:a 448k"}}
@@ -48,7 +50,7 @@ var (
 	BluRay = Shape{Name: "bluray", Extension: ".mkv", Width: 1920, Height: 1080, Megabits: 30, rate: filmRate,
 		video:  "-c:v libx264 -preset superfast -x264-params bluray-compat=1:keyint=24:open-gop=1:b-adapt=0",
 		sounds: discSounds, subtitles: "copy", chapters: true}
-	UHD = Shape{Name: "uhd", Extension: ".mkv", Width: 3840, Height: 2160, rate: filmRate,
+	UHD = Shape{Name: "uhd", Extension: ".mkv", Width: 3840, Height: 2160, rate: filmRate, filter: bt2020Frames + "smpte2084",
 		video: hevc10 + "keyint=24:repeat-headers=1:max-cll=1000,400:" +
 			"master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(10000000,1)" + bt2020 + "smpte2084",
 		sounds: discSounds[:2], subtitles: "copy", chapters: true}
@@ -57,7 +59,7 @@ var (
 	DVD = Shape{Name: "dvd", Extension: ".mkv", Width: 720, Height: 576, rate: 50, filter: ",interlace,setdar=16/9",
 		video:  "-c:v mpeg2video -q:v 3 -g 15 -bf 2 -sc_threshold 1000000000 -flags +ildct+ilme -field_order tt",
 		sounds: []sound{{6, "eng", "ac3 -b:a 448k"}, {2, "spa", "ac3 -b:a 192k"}}, subtitles: "dvdsub", chapters: true}
-	Phone = Shape{Name: "phone", Extension: ".mov", Width: 1920, Height: 1080, rate: 30,
+	Phone = Shape{Name: "phone", Extension: ".mov", Width: 1920, Height: 1080, rate: 30, filter: bt2020Frames + "arib-std-b67",
 		video: hevc10 + "keyint=30" + bt2020 + "arib-std-b67", sounds: []sound{{2, "und", "aac -b:a 192k"}},
 		muxer: "-tag:v hvc1 -video_track_timescale 600 -metadata:s:v rotate=90"}
 	// Screen has no frames while nothing moves, and is written in fragments.
