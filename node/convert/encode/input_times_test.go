@@ -1,8 +1,11 @@
 package encode
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"malla/node/convert/note"
@@ -40,8 +43,12 @@ func TestFollowedCopyEqualsOneThatReadsTheTimesFirst(t *testing.T) {
 				if err != nil {
 					t.Fatalf("%v%s", err, ffmpegtest.Details(err))
 				}
-				// Where a subtitle lies between the other packets depends on the threads of newer versions of FFmpeg.
-				return listing(t, task.Output, ",data_hash"), note.Texts(report.Notes), phases
+				output = listing(t, task.Output, ",data_hash")
+				// Since FFmpeg 6, its threads decide where a subtitle lies between the other packets.
+				if ffmpegtest.IsOld(t) || strings.HasPrefix(ffmpegtest.Installed(t).Version, "5.") {
+					output = append(output, fmt.Sprintf("the whole file: %x", sha256.Sum256(mediatest.Read(t, task.Output))))
+				}
+				return output, note.Texts(report.Notes), phases
 			}
 
 			want, wantNotes, phasesFirst := convert(New(r))
