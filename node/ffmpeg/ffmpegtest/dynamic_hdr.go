@@ -16,10 +16,6 @@ import (
 	"malla/node/media/mediatest"
 )
 
-// HDRTags are the options that tag a video as HDR10. FFmpeg follows the filter since 7.1, and the other options before.
-const HDRTags = "-vf setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=smpte2084 " +
-	"-colorspace bt2020nc -color_primaries bt2020 -color_trc smpte2084 "
-
 // A DynamicFilm is HEVC in HDR with audio, at 25 frames a second and with an open GOP in each. Its zero value has Dolby
 // Vision 8.1 and HDR10+, whose values are the number of the frame.
 type DynamicFilm struct {

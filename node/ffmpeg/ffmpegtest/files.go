@@ -20,6 +20,10 @@ func Command(t testing.TB, args ...string) *exec.Cmd {
 	return exec.CommandContext(t.Context(), Installed(t).FFmpeg, inDialect(t, args)...)
 }
 
+// HDRTags are the options that tag a video as HDR10. FFmpeg follows the filter since 7.1, and the other options before.
+const HDRTags = "-vf setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=smpte2084 " +
+	"-colorspace bt2020nc -color_primaries bt2020 -color_trc smpte2084 "
+
 // Make generates a file with FFmpeg, or finds it in package [mediacache], and returns its path in a new directory.
 // [ffmpeg.FPSModeFlag] works in every version.
 func Make(t testing.TB, name string, args ...string) string {
