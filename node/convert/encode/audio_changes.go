@@ -68,14 +68,19 @@ func (p *passes) checkFirstFormat(ctx context.Context, a attempt) error {
 	return nil // the conversion reports a failure better
 }
 
-// survey decodes the audio, returns its formats, and sets p.leaps.
+// survey decodes the audio, returns its formats, and sets p.leaps and p.firstFrames.
 func (p *passes) survey(ctx context.Context, a attempt) (audioFormats, error) {
-	seen, last := audioFormats{}, map[string]float64{}
+	seen, last := audioFormats{}, map[int]float64{}
+	p.firstFrames = map[int][]float64{}
 	m := p.encoder.invocation(a, surveyArgs(a))
 	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: func(line []string) error {
 		if frame := frameTime.FindStringSubmatch(line[0]); frame != nil {
+			track, _ := strconv.Atoi(frame[1])
 			at, _ := strconv.ParseFloat(frame[2], 64)
-			p.leaps, last[frame[1]] = p.leaps || at-last[frame[1]] > ffmpeg.MinLeap, at
+			p.leaps, last[track] = p.leaps || at-last[track] > ffmpeg.MinLeap, at
+			if len(p.firstFrames[track]) < 2 && a.skipFilter() == "" {
+				p.firstFrames[track] = append(p.firstFrames[track], at)
+			}
 		}
 		return seen.take(line)
 	}}
@@ -114,12 +119,16 @@ func (p *passes) withAudioSource(m ffmpeg.Invocation, a attempt) ffmpeg.Invocati
 	return m
 }
 
-// mistimedFilter is like [ffmpeg.MistimedFilter], but keeps all frames if the survey saw no leap.
+// mistimedFilter returns the filters that drop the mistimed frames of a track. It keeps all frames if the survey saw none.
 func (p *passes) mistimedFilter(sound media.Stream) string {
-	if !p.leaps {
-		return ""
+	filter, start := "", 0.0
+	if first := p.firstFrames[sound.Index]; len(first) == 2 {
+		filter, start = ffmpeg.MistimedStartFilter(sound, first[0], first[1]), first[1]
 	}
-	return ffmpeg.MistimedFilter(sound, 0)
+	if p.leaps {
+		filter += ffmpeg.MistimedFilter(sound, start)
+	}
+	return filter
 }
 
 // timelineArgs returns an extra output that discards the video and audio of an MPEG stream. FFmpeg

@@ -23,7 +23,9 @@ type passes struct {
 	dir    string          // the children's working directory; may be empty
 	report Report          // of all children so far
 	last   ffmpeg.Progress // as last reported
-	leaps  bool            // a survey saw the audio's timestamps leap ahead
+
+	leaps       bool              // a survey saw the audio's timestamps leap ahead
+	firstFrames map[int][]float64 // the timestamps of each track's first two frames in a survey, by stream index
 }
 
 // write writes the output, after an analysis pass if needed, and encodes again if it misses the
