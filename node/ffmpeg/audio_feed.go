@@ -52,24 +52,14 @@ const MinLeap = 0.25
 // which scales its timestamp and looks like a long gap. A real gap grows by that one frame.
 // The first frame that the filter sees, also after a change of channels, is compared with start.
 func MistimedFilter(sound media.Stream, start float64) string {
-	if !mayBeMistimed(sound) {
+	if !MayBeMistimed(sound) {
 		return ""
 	}
 	return "aselect='not(gt(t-if(isnan(prev_t)," + ExprSeconds(start) + ",prev_t)," + Number(MinLeap) + "))',"
 }
 
-// MistimedStartFilter returns the filter, ending with a comma, that drops the first frame of MPEG audio if the
-// second does not follow it. The decoder labels it with the last sample rate that probing saw.
-func MistimedStartFilter(sound media.Stream, first, second float64) string {
-	const longestFrame = 0.075 // seconds
-	follows := second > first && second-first < longestFrame
-	if follows || !mayBeMistimed(sound) {
-		return ""
-	}
-	return "aselect='not(isnan(prev_t)*lt(abs(t-" + ExprSeconds(first) + "),0.001))',"
-}
-
-func mayBeMistimed(sound media.Stream) bool { return sound.Codec == "mp2" || sound.Codec == "mp3" }
+// MayBeMistimed reports whether a track needs [MistimedFilter].
+func MayBeMistimed(sound media.Stream) bool { return sound.Codec == "mp2" || sound.Codec == "mp3" }
 
 // FormatFilter returns the filters that convert any audio to a sample rate and a layout.
 func FormatFilter(rate int, layout string) string {

@@ -424,3 +424,41 @@ func TestSyncOfMP2ThatStartsLateAtAnotherSampleRate(t *testing.T) {
 		}
 	}
 }
+
+func TestSyncOfMP2WhoseSampleRateRisesNearTheEnd(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	rec := recording{container: "mkv", codec: "mp2"}
+	for _, rate := range []int{32000, 32000, 32000, 48000} {
+		rec.scenes = append(rec.scenes, scene{seconds: 3, layout: "stereo", rate: rate, size: "64x48", fps: 25})
+	}
+	c := newSyncCase(t, rec)
+	for _, options := range []string{`{}`, `{"to":11.6}`, `{"from":0.5,"to":11.6}`} {
+		p := c.params(t, "wav", options)
+		report, err := encode.New(c.runner).Convert(t.Context(), p, nil)
+		succeeds(t, err)
+		c.checkOutput(t, p, report)
+		if sound, _ := report.Output.Audio(); sound.SampleRate != 48000 {
+			t.Errorf("got %d Hz, want 48000", sound.SampleRate)
+		}
+	}
+}
+
+func TestSyncOfMP2WithAGapAfterItsFirstFrame(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	frame := func(at, seconds, channels string) string {
+		return ffmpegtest.Make(t, "part.ts", "-f", "lavfi", "-i", "aevalsrc='0.5*sin(6283*t)*between(t,1,1.2)':s=48000:d="+seconds, "-ac", channels,
+			"-c:a", "mp2", "-output_ts_offset", at, "-muxdelay", "0", "-mpegts_flags", "initial_discontinuity")
+	}
+	parts := []string{frame("2", "0.01", "1"), frame("2.2", "2", "1"), frame("4.25", "2", "2")}
+	c := syncCase{runner: ffmpegtest.Runner(t), path: ffmpegtest.Make(t, "gap.mka", "-i", "concat:"+strings.Join(parts, "|"), "-c", "copy")}
+	var err error
+	c.info, err = c.runner.Probe(t.Context(), c.path)
+	succeeds(t, err)
+	p := c.params(t, "wav", `{}`)
+	_, err = encode.New(c.runner).Convert(t.Context(), p, nil)
+	succeeds(t, err)
+	_, heard := beepsIn(t, p.Output, 0)
+	coincide(t, "beeps", heard, []float64{1.2, 3.25})
+}

@@ -121,6 +121,8 @@ func audioFilter(a attempt, sound media.Stream) string {
 	_, filter := a.plan.Audio.Codec.InputLayout(sound)
 	if a.fed { // the pipe has no labels, and rounds timestamps
 		filter = ffmpeg.LabelFilter(sound.Layout) + filter
+	} else {
+		filter = a.falseEndFilter(sound) + filter
 	}
 	if !mayHaveGaps(a.Info, sound) && (a.fed || a.Info.Container == media.ASF) { // those of WMA Lossless may be seconds late
 		filter += "asetpts=N/SR/TB,"

@@ -68,28 +68,20 @@ func (p *passes) checkFirstFormat(ctx context.Context, a attempt) error {
 	return nil // the conversion reports a failure better
 }
 
-// survey decodes the audio, returns its formats, and sets p.leaps and p.firstFrames.
+// survey decodes the audio, returns its formats, and sets p.surveyed.
 func (p *passes) survey(ctx context.Context, a attempt) (audioFormats, error) {
-	seen, last := audioFormats{}, map[int]float64{}
-	p.firstFrames = map[int][]float64{}
+	seen := audioFormats{}
+	p.surveyed = surveyedTimes{}
 	m := p.encoder.invocation(a, surveyArgs(a))
 	m.Output, m.Stderr = "", &ffmpeg.RowWriter{Take: func(line []string) error {
-		if frame := frameTime.FindStringSubmatch(line[0]); frame != nil {
-			track, _ := strconv.Atoi(frame[1])
-			at, _ := strconv.ParseFloat(frame[2], 64)
-			p.leaps, last[track] = p.leaps || at-last[track] > ffmpeg.MinLeap, at
-			if len(p.firstFrames[track]) < 2 && a.skipFilter() == "" {
-				p.firstFrames[track] = append(p.firstFrames[track], at)
-			}
-		}
+		p.surveyed.take(line[0])
 		return seen.take(line)
 	}}
 	p.dir = ""
+	a.skipVideo = true // so it gets the timeline of the feeder
 	_, err := p.pass(ctx, a, m, func(ffmpeg.Progress) ffmpeg.Progress { return ffmpeg.Progress{} })
 	return seen, err
 }
-
-var frameTime = regexp.MustCompile(`^\[ashowinfo@s(\d{1,3}) .*? pts_time:(\S+)`)
 
 // asFed returns a track as the feeder delivers it. A downmix is left to the feeder, so that it lowers
 // only the parts that have more channels.
@@ -110,25 +102,14 @@ func asFed(a plan.Audio, sound media.Stream) media.Stream {
 func (p *passes) withAudioSource(m ffmpeg.Invocation, a attempt) ffmpeg.Invocation {
 	if a.fed {
 		sounds := a.tracks.EncodedSounds()
-		m.Feeder = slices.Concat(decodingArgs(ffmpeg.QuietArgs("error", 1), a), ffmpeg.FeederArgs(sounds, p.mistimedFilter), timelineArgs(a))
+		mistimed := func(sound media.Stream) string { return p.surveyed.mistimedFilter(a, sound) }
+		m.Feeder = slices.Concat(decodingArgs(ffmpeg.QuietArgs("error", 1), a), ffmpeg.FeederArgs(sounds, mistimed), timelineArgs(a))
 		m.Args = readFeed(m.Args)
 	}
 	if a.fed || a.skipVideo || a.plan.IsTrimmed() && a.tracks.Film() == nil {
 		m.Args = slices.Concat(m.Args, timelineArgs(a))
 	}
 	return m
-}
-
-// mistimedFilter returns the filters that drop the mistimed frames of a track. It keeps all frames if the survey saw none.
-func (p *passes) mistimedFilter(sound media.Stream) string {
-	filter, start := "", 0.0
-	if first := p.firstFrames[sound.Index]; len(first) == 2 {
-		filter, start = ffmpeg.MistimedStartFilter(sound, first[0], first[1]), first[1]
-	}
-	if p.leaps {
-		filter += ffmpeg.MistimedFilter(sound, start)
-	}
-	return filter
 }
 
 // timelineArgs returns an extra output that discards the video and audio of an MPEG stream. FFmpeg
@@ -163,7 +144,8 @@ func decodingArgs(args []string, a attempt) []string {
 func surveyArgs(a attempt) []string {
 	args := decodingArgs(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), a)
 	for i, sound := range a.tracks.EncodedSounds() {
-		args = append(args, "-map", ffmpeg.StreamSpec(sound), "-filter:a:"+strconv.Itoa(i), a.skipFilter()+"ashowinfo@s"+strconv.Itoa(sound.Index))
+		filter := a.skipFilter() + "ashowinfo@s" + strconv.Itoa(sound.Index) + "," + a.falseEndFilter(sound) + "anull"
+		args = append(args, "-map", ffmpeg.StreamSpec(sound), "-filter:a:"+strconv.Itoa(i), filter)
 	}
 	return slices.Concat(args, []string{"-c:a", spec.PCM.Encoder, "-sn", "-dn"}, boundArgs(a), []string{"-f", "null", "-"})
 }

@@ -20,12 +20,10 @@ type passes struct {
 	progress func(ffmpeg.Progress)
 	scoring  func(ffmpeg.Progress) // from [whileScoring]
 
-	dir    string          // the children's working directory; may be empty
-	report Report          // of all children so far
-	last   ffmpeg.Progress // as last reported
-
-	leaps       bool              // a survey saw the audio's timestamps leap ahead
-	firstFrames map[int][]float64 // the timestamps of each track's first two frames in a survey, by stream index
+	dir      string          // the children's working directory; may be empty
+	report   Report          // of all children so far
+	last     ffmpeg.Progress // as last reported
+	surveyed surveyedTimes   // from the last survey
 }
 
 // write writes the output, after an analysis pass if needed, and encodes again if it misses the
