@@ -427,20 +427,24 @@ func TestSyncOfMP2ThatStartsLateAtAnotherSampleRate(t *testing.T) {
 
 func TestSyncOfMP2WhoseSampleRateRisesNearTheEnd(t *testing.T) {
 	suite.Slow(t)
-	t.Parallel()
-	rec := recording{container: "mkv", codec: "mp2"}
-	for _, rate := range []int{32000, 32000, 32000, 48000} {
-		rec.scenes = append(rec.scenes, scene{seconds: 3, layout: "stereo", rate: rate, size: "64x48", fps: 25})
-	}
-	c := newSyncCase(t, rec)
-	for _, options := range []string{`{}`, `{"to":11.6}`, `{"from":0.5,"to":11.6}`} {
-		p := c.params(t, "wav", options)
-		report, err := encode.New(c.runner).Convert(t.Context(), p, nil)
-		succeeds(t, err)
-		c.checkOutput(t, p, report)
-		if sound, _ := report.Output.Audio(); sound.SampleRate != 48000 {
-			t.Errorf("got %d Hz, want 48000", sound.SampleRate)
-		}
+	for _, layout := range []string{"stereo", "mono"} {
+		t.Run(layout, func(t *testing.T) {
+			suite.LongExcept(t, "stereo")
+			t.Parallel()
+			c := newSyncCase(t, recording{container: "mkv", codec: "mp2", scenes: []scene{
+				{seconds: 9, layout: layout, rate: 32000, size: "64x48", fps: 25},
+				{seconds: 6, gap: 4, layout: "stereo", rate: 48000, size: "64x48", fps: 25},
+			}})
+			for _, options := range []string{`{"to":14.6}`, `{"from":0.5,"to":14.6}`, `{"from":9.5,"to":14.6}`} {
+				p := c.params(t, "wav", options)
+				report, err := encode.New(c.runner).Convert(t.Context(), p, nil)
+				succeeds(t, err)
+				c.checkOutput(t, p, report)
+				if sound, _ := report.Output.Audio(); sound.SampleRate != 48000 || sound.Channels != 2 {
+					t.Errorf("got %d Hz and %d channels, want 48000 and 2", sound.SampleRate, sound.Channels)
+				}
+			}
+		})
 	}
 }
 

@@ -67,5 +67,6 @@ func (a attempt) falseEndFilter(sound media.Stream) string {
 	if a.plan.To == 0 || !ffmpeg.MayBeMistimed(sound) {
 		return ""
 	}
-	return "aselect='not(gt(t-prev_t," + ffmpeg.Number(longestFrame) + ")*gt(t," + ffmpeg.ExprSeconds(a.plan.End()-longestFrame) + "))',"
+	leaps := "(isnan(prev_t)+gt(t-prev_t," + ffmpeg.Number(longestFrame) + "))" // prev_t is unknown after a seek or a change of channels
+	return "aselect='not(" + leaps + "*gt(t," + ffmpeg.ExprSeconds(a.plan.End()-longestFrame) + "))',"
 }
