@@ -132,6 +132,12 @@ func (k *keeper) put() {
 // serve changes the folder that a node serves, and waits until others have copies.
 func (k *keeper) serve() {
 	k.change(k.disk)
+	k.awaitCopies()
+}
+
+// awaitCopies waits until other nodes have the files of the served folder. One that is deleted before
+// that stays in the library as missing, and malla then refuses to remove the folder or its node.
+func (k *keeper) awaitCopies() {
 	files := k.filesOf(k.disk)
 	nodetest.Eventually(k.t, "the library has what is in the folder of the node", func() error {
 		have := k.library()
@@ -287,6 +293,7 @@ func TestSyncLosesNoConfirmedVersion(t *testing.T) {
 		}
 		k.change(k.disk)
 		k.shell.ok("folders", "add", k.disk, "--as", "/", "--copies", "1", "--node", k.node.Name())
+		k.awaitCopies()
 		steps := []struct {
 			name string
 			take func()
