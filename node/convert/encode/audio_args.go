@@ -122,7 +122,7 @@ func audioFilter(a attempt, sound media.Stream) string {
 	if a.fed { // the pipe has no labels, and rounds timestamps
 		filter = ffmpeg.LabelFilter(sound.Layout) + filter
 	} else {
-		filter = a.falseEndFilter(sound) + filter
+		filter = falseEndFilter(a, sound) + filter
 	}
 	if !mayHaveGaps(a.Info, sound) && (a.fed || a.Info.Container == media.ASF) { // those of WMA Lossless may be seconds late
 		filter += "asetpts=N/SR/TB,"

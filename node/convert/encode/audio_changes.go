@@ -144,7 +144,7 @@ func decodingArgs(args []string, a attempt) []string {
 func surveyArgs(a attempt) []string {
 	args := decodingArgs(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, 1), a)
 	for i, sound := range a.tracks.EncodedSounds() {
-		filter := a.skipFilter() + "ashowinfo@s" + strconv.Itoa(sound.Index) + "," + a.falseEndFilter(sound) + "anull"
+		filter := a.skipFilter() + "ashowinfo@s" + strconv.Itoa(sound.Index) + "," + falseEndFilter(a, sound) + "anull"
 		args = append(args, "-map", ffmpeg.StreamSpec(sound), "-filter:a:"+strconv.Itoa(i), filter)
 	}
 	return slices.Concat(args, []string{"-c:a", spec.PCM.Encoder, "-sn", "-dn"}, boundArgs(a), []string{"-f", "null", "-"})

@@ -62,7 +62,7 @@ func (all surveyedTimes) mistimedFilter(a attempt, sound media.Stream) (filter s
 
 // falseEndFilter returns the filter that drops a frame that leaps to the end of a trimmed part, or beyond it. If the frame is
 // mistimed, FFmpeg would stop before it meets the new sample rate, and the rest of the part would be silent.
-func (a attempt) falseEndFilter(sound media.Stream) string {
+func falseEndFilter(a attempt, sound media.Stream) string {
 	const longestFrame = 0.075 // seconds
 	if a.plan.To == 0 || !ffmpeg.MayBeMistimed(sound) {
 		return ""
