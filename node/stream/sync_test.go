@@ -407,11 +407,10 @@ func TestSyncOfATrimmedPartWithFewerChannels(t *testing.T) {
 
 // Probing reports the last sample rate that it saw, and the decoder times the first frame with that.
 func TestSyncOfMP2ThatStartsLateAtAnotherSampleRate(t *testing.T) {
-	suite.Slow(t)
+	suite.Long(t)
 	for _, rates := range [][2]int{{32000, 48000}, {48000, 32000}} {
 		for _, late := range []float64{0.633, 0.3, 0.1} {
 			t.Run(fmt.Sprint(rates, late), func(t *testing.T) {
-				suite.LongExcept(t, "[32000_48000]_0.633")
 				t.Parallel()
 				c := newSyncCase(t, recording{container: "ts", codec: "mp2", clock: 2, extraTrack: true, scenes: []scene{
 					{seconds: 3, gap: late, layout: "stereo", rate: rates[0], size: "64x48", fps: 25},
