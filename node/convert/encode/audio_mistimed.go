@@ -43,7 +43,8 @@ func (all surveyedTimes) take(line string) {
 	all[track] = times
 }
 
-// mistimedFilter returns the filters that drop the mistimed frames of a track. It keeps all frames if the survey saw none.
+// mistimedFilter returns the filters that drop the mistimed frames of a track. It keeps all frames if the survey
+// saw the track from its start, and found none.
 func (all surveyedTimes) mistimedFilter(a attempt, sound media.Stream) (filter string) {
 	times := all[sound.Index]
 	sawStart := len(times.first) == 2 && a.skipFilter() == ""
